@@ -1,4 +1,4 @@
-/** The inputs that tests give to a replica: clients' requests, timeouts, and messages from other servers. */
+/** The inputs that tests give to a server or a replica: clients' requests, timeouts, and messages from other servers. */
 import { failOnSlip, hasOnlyFields, requireUsage } from "#suite"
 import type {
   AppendEntries,
@@ -168,12 +168,16 @@ export function refusalFrom(from: ServerId, fields: RefusalFields = {}): Incomin
   }
 }
 
-/** A candidate asks for a vote. By default, its log is empty. */
+/** A candidate asks for a vote. By default, its log is empty. Only project 11 looks at `leadershipTransfer`. */
 export function requestVoteFrom(
   from: ServerId,
-  fields: InTerm & { readonly lastLogIndex?: Index; readonly lastLogTerm?: Term } = {},
+  fields: InTerm & {
+    readonly lastLogIndex?: Index
+    readonly lastLogTerm?: Term
+    readonly leadershipTransfer?: true
+  } = {},
 ): Incoming<RequestVote> {
-  requireOnlyFields(fields, ["term", "lastLogIndex", "lastLogTerm"])
+  requireOnlyFields(fields, ["term", "lastLogIndex", "lastLogTerm", "leadershipTransfer"])
   return {
     addressedTo: ({ node }) => ({
       type: "RequestVote",

@@ -1,41 +1,116 @@
 /**
  * Tests that a follower that needs compacted entries catches up from a snapshot (chapter 3).
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertTrue, assertEqual, forSeeds } from "#suite"
+import { heartbeatTimeout, refusalFrom, successFrom } from "../../support/inputs.ts"
+import { clusterWithLeader } from "../support/clusters/initial-states.ts"
 import { maxChunk } from "../support/clusters/machines.ts"
+import { runFullSchedule } from "../support/clusters/schedule.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { leaderOfCluster } from "../support/driver/starts.ts"
+import { changeMembershipTo, proposal, snapshotResponseFrom } from "../support/inputs.ts"
 import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
-import { rowsWith } from "../support/rows/rows.ts"
-import { clusterWithLeader } from "../support/clusters/initial-states.ts"
+import { assertChunkSent, assertNoChunkSent, assertSnapshot } from "../support/snapshots/assertions.ts"
 import { measureSending } from "../support/snapshots/sending-costs.ts"
-import { runFullSchedule } from "../support/clusters/schedule.ts"
+
+const chapters = ["snapshots"] as const
 
 group("11c", "Catching up from a snapshot", () => {
-  rowsWith(["snapshots", "membership"])(`
-    11c.21 [rule 15] a snapshot is sent with its own configuration, not with the leader's current one
-      leads 4 | partition n4 then propose then 3x heartbeat then compact then changeMembership n1 n2 n4 then 6x heartbeat | voters n1 n2 n4
-              | heal then 8x heartbeat | n4 voters n1 n2 n4
-    11c.22 [rule 15] a leader that is no longer a voter still sends its snapshot
-      leads 4 | partition n4 then changeMembership n2 n3 n4 then success all, from n2 n3 | leader, oldVoters none
-              | compact then 3x success false, from n4 then heartbeatTimeout             | InstallSnapshot to n4
-  `)
+  test(
+    "11c.21",
+    "a snapshot is sent with its own configuration, not with the leader's current one",
+    { rules: [15] },
+    () => {
+      startingAs(leaderOfCluster({ chapters: ["snapshots", "membership"], servers: 4 }), (n1, { n4, network }) => {
+        network.partition("n4")
+        n1.handle(proposal)
+        n1.heartbeatAndSettle({ times: 3 })
+        n1.compact()
+        n1.handle(changeMembershipTo(["n1", "n2", "n4"]))
+        n1.heartbeatAndSettle({ times: 6 })
+        n1.assertState({ voters: ["n1", "n2", "n4"] })
 
-  rowsWith(["snapshots"])(`
-    11c.33 [rules 13, 15, 17] a server that was cut off catches up from the snapshot
-      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal | n3 lastIndex 1
-              | 8x heartbeat              | all commitIndex 4, n3 snapshot 4/1
-              | propose then 3x heartbeat | all commitIndex 5, all lastIndex 5
-    11c.34 [rules 15, 17] a server that has installed a snapshot can become leader and send it to others
-      leads 3
-        | partition n3 then 3x propose then 3x heartbeat then compact then n2 compact then heal then 8x heartbeat | n3 snapshot 4/1
-        | partition n2 then propose then 3x heartbeat then n3 restart then compact then heal then n3 elect | n3 leader
-        | n3 propose then 8x n3 heartbeat                                                                  | all commitIndex 6
-  `)
+        network.heal()
+        n1.heartbeatAndSettle({ times: 8 })
+        n4.assertState({ voters: ["n1", "n2", "n4"] })
+      })
+    },
+  )
+
+  test("11c.22", "a leader that is no longer a voter still sends its snapshot", { rules: [15] }, () => {
+    startingAs(leaderOfCluster({ chapters: ["snapshots", "membership"], servers: 4 }), (n1, { network }) => {
+      network.partition("n4")
+      n1.handle(changeMembershipTo(["n2", "n3", "n4"]))
+      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: "last" }))
+      n1.assertState({ role: "leader", oldVoters: [] })
+
+      n1.compact()
+      n1.handle(refusalFrom("n4"), { times: 3 })
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("InstallSnapshot", { to: ["n4"] })
+    })
+  })
+
+  test("11c.33", "a server that was cut off catches up from the snapshot", { rules: [13, 15, 17] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2, n3, allServers, network }) => {
+      network.partition("n3")
+      n1.handle(proposal, { times: 3 })
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.compact()
+      n2.compact()
+      network.heal()
+      n3.assertLastIndex(1)
+
+      n1.heartbeatAndSettle({ times: 8 })
+      for (const server of allServers) server.assertState({ commitIndex: 4 })
+      assertSnapshot(n3, { lastIncludedIndex: 4, lastIncludedTerm: 1 })
+
+      n1.handle(proposal)
+      n1.heartbeatAndSettle({ times: 3 })
+      for (const server of allServers) {
+        server.assertState({ commitIndex: 5 })
+        server.assertLastIndex(5)
+      }
+    })
+  })
+
+  test(
+    "11c.34",
+    "a server that has installed a snapshot can become leader and send it to others",
+    { rules: [15, 17] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2, n3, allServers, network }) => {
+        network.partition("n3")
+        n1.handle(proposal, { times: 3 })
+        n1.heartbeatAndSettle({ times: 3 })
+        n1.compact()
+        n2.compact()
+        network.heal()
+        n1.heartbeatAndSettle({ times: 8 })
+        assertSnapshot(n3, { lastIncludedIndex: 4, lastIncludedTerm: 1 })
+
+        network.partition("n2")
+        n1.handle(proposal)
+        n1.heartbeatAndSettle({ times: 3 })
+        n3.restart()
+        n1.compact()
+        network.heal()
+        n3.winElection()
+        n3.assertState({ role: "leader" })
+
+        n3.handle(proposal)
+        n3.heartbeatAndSettle({ times: 8 })
+        for (const server of allServers) server.assertState({ commitIndex: 6 })
+      })
+    },
+  )
 
   test("11c.50", "a multi-chunk snapshot arrives, even if every other message is lost", { rules: [13, 15, 18] }, () => {
-    const cluster = clusterWithLeader(["snapshots"], 3, { snapshotLength: 4 * maxChunk })
+    const cluster = clusterWithLeader(chapters, 3, { snapshotLength: 4 * maxChunk })
     cluster.partition("n3")
     for (const command of ["a", "b", "c"]) cluster.propose("n1", command)
     cluster.heartbeatRounds("n1", 3)
@@ -62,32 +137,96 @@ group("11c", "Catching up from a snapshot", () => {
     )
   })
 
-  rowsWith(["snapshots", "membership"])(`
-    11c.52 [rules 15, 18] a server that is no longer being added is not sent the snapshot
-      leads 4, voters n1 n2 n3
-        | 3x propose then 3x heartbeat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
-        | changeMembership n1 n2 n3                                                                 |
-        | 3x heartbeatTimeout                                                                       | offset n4 none
-      leads 4, voters n1 n2 n3, snapshotLength 70000
-        | 3x propose then 3x heartbeat then compact then changeMembership n1 n2 n3 n4 then n4 has 0 | offset n4 0
-        | changeMembership n1 n2 n3                                                                 |
-        | received 1000, from n4                                                                    | offset n4 none
-  `)
+  test("11c.52", "a server that is no longer being added is not sent the snapshot", { rules: [15, 18] }, () => {
+    const start = leaderOfCluster({ chapters: ["snapshots", "membership"], servers: 4, voters: ["n1", "n2", "n3"] })
+    startingAs(start, (n1) => {
+      n1.handle(proposal, { times: 3 })
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.compact()
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      n1.handleRepliesFrom("n4", { hasLogUpTo: 0 })
+      assertChunkSent(n1, { to: "n4", offset: 0 })
 
-  rowsWith(["snapshots"])(`
-    11c.55 [rules 13, 15, 18] a server that falls behind again is sent the next snapshot
-      leads 3, snapshotLength 70000
-        | partition n3 then 2x propose then 2x heartbeat then compact then heal then 6x heartbeat | n3 snapshot 3/1
-        | partition n3 then 2x propose then 2x heartbeat then compact then heal then 6x heartbeat | n3 snapshot 5/1
-  `)
+      n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+      n1.ignoreResults()
 
-  rowsWith(["snapshots", "membership"])(`
-    11c.56 [rules 15, 18] a server that is not yet a voter is sent the snapshot, even by a single voter
-      leads 2, voters n1, snapshotLength 70000
-        | compact then changeMembership n1 n2 then n2 has 0 | offset n2 0
-        | lose then heartbeatTimeout | offset n2 0
-        | 8x heartbeat               | n2 snapshot 2/1 voters n1, n2 voters n1 n2, n2 oldVoters none
-  `)
+      n1.handle(heartbeatTimeout, { times: 3 })
+      assertNoChunkSent(n1, { to: "n4" })
+    })
+
+    const secondStart = leaderOfCluster({
+      chapters: ["snapshots", "membership"],
+      servers: 4,
+      voters: ["n1", "n2", "n3"],
+      snapshotLength: 70_000,
+    })
+    startingAs(secondStart, (n1) => {
+      n1.handle(proposal, { times: 3 })
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.compact()
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      n1.handleRepliesFrom("n4", { hasLogUpTo: 0 })
+      assertChunkSent(n1, { to: "n4", offset: 0 })
+
+      n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+      n1.ignoreResults()
+
+      n1.handle(snapshotResponseFrom("n4", { received: 1000 }))
+      assertNoChunkSent(n1, { to: "n4" })
+    })
+  })
+
+  test("11c.55", "a server that falls behind again is sent the next snapshot", { rules: [13, 15, 18] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3, snapshotLength: 70_000 }), (n1, { n3, network }) => {
+      network.partition("n3")
+      n1.handle(proposal, { times: 2 })
+      n1.heartbeatAndSettle({ times: 2 })
+      n1.compact()
+      network.heal()
+      n1.heartbeatAndSettle({ times: 6 })
+      assertSnapshot(n3, { lastIncludedIndex: 3, lastIncludedTerm: 1 })
+
+      network.partition("n3")
+      n1.handle(proposal, { times: 2 })
+      n1.heartbeatAndSettle({ times: 2 })
+      n1.compact()
+      network.heal()
+      n1.heartbeatAndSettle({ times: 6 })
+      assertSnapshot(n3, { lastIncludedIndex: 5, lastIncludedTerm: 1 })
+    })
+  })
+
+  test(
+    "11c.56",
+    "a server that is not yet a voter is sent the snapshot, even by a single voter",
+    { rules: [15, 18] },
+    () => {
+      const start = leaderOfCluster({
+        chapters: ["snapshots", "membership"],
+        servers: 2,
+        voters: ["n1"],
+        snapshotLength: 70_000,
+      })
+      startingAs(start, (n1, { n2, network }) => {
+        n1.compact()
+        n1.handle(changeMembershipTo(["n1", "n2"]))
+        n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
+        assertChunkSent(n1, { to: "n2", offset: 0 })
+
+        network.loseAll()
+        n1.handle(heartbeatTimeout)
+        assertChunkSent(n1, { to: "n2", offset: 0 })
+
+        n1.heartbeatAndSettle({ times: 8 })
+        assertSnapshot(n2, {
+          lastIncludedIndex: 2,
+          lastIncludedTerm: 1,
+          configuration: { voters: ["n1"], oldVoters: [] },
+        })
+        n2.assertState({ voters: ["n1", "n2"], oldVoters: [] })
+      })
+    },
+  )
 
   test(
     "11c.57",

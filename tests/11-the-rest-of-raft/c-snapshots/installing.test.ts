@@ -1,123 +1,606 @@
 /**
  * Tests how a follower installs a snapshot (chapter 3). `sending.test.ts` tests the leader's side.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group } from "#suite"
-import { rowsWith, rowWith } from "../support/rows/rows.ts"
+import { appendEntriesFrom, electionTimeout } from "../../support/inputs.ts"
+import { compacted, entries, logOf } from "../../support/raft/build.ts"
 import { maxChunk } from "../support/clusters/machines.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { follower, followerDuringChange, newLeader } from "../support/driver/starts.ts"
+import { installSnapshotFrom, snapshotResponseFrom } from "../support/inputs.ts"
+import { handleRemainingChunks } from "../support/snapshots/actions.ts"
+import {
+  assertChunkReply,
+  assertNoSnapshot,
+  assertNotRestored,
+  assertRestored,
+  assertSnapshot,
+  assertSnapshotUnchanged,
+} from "../support/snapshots/assertions.ts"
 
-/** The chunks of a snapshot of several megabytes, in row notation. */
-const longSnapshot = Array.from({ length: 70 }, (_, i) => `${i * maxChunk}-${(i + 1) * maxChunk}`)
-  .map((range, _, all) => `InstallSnapshot 7/4 ${range} of ${all.length * maxChunk}`)
-  .join(" then ")
+const chapters = ["snapshots"] as const
 
 group("11c", "Installing a snapshot", () => {
-  rowsWith(["snapshots"])(`
-    11c.11 [rule 13] a snapshot can arrive in one chunk, and the log then starts where the snapshot ends
-      n1                         | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
-                                 | InstallSnapshot 9/5          | log (9/5), commitIndex 9, lastApplied 9, restore 9, installed 9
-      log (3/2) 3, commitIndex 4 | InstallSnapshot 7/4          | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
-      n1                         | InstallSnapshot 7/4 0-0 of 0 | log (7/4), commitIndex 7, lastApplied 7, restore 7, installed 7
-    11c.12 [rule 13] a snapshot that arrives in several chunks is installed only when the last chunk arrives
-      log 1 1, commitIndex 1 | InstallSnapshot 7/4 0-100   | received 100 of 7, unchanged, restore none
-                             | InstallSnapshot 7/4 100-250 | received 250 of 7, unchanged, restore none
-                             | InstallSnapshot 7/4 250-300 | installed 7, snapshot 7/4, restore 7
-      voters n1 n2 n3        | ${longSnapshot}             | installed 7, snapshot 7/4, restore 7
-    11c.13 [rule 14] a snapshot chunk with a stale term changes nothing; a newer term is adopted
-      log 1 1
-        | InstallSnapshot 7/3, from n3, term 4
-          | unchanged, restore none, resetElectionTimer false, InstallSnapshotResponse to n3 term 5 installed false
-        | InstallSnapshot 7/4, from n3, term 6
-          | currentTerm 6, leader n3, InstallSnapshotResponse to n3 term 6 installed true
-      log (7/3)
-        | InstallSnapshot 7/3, from n3, term 4 or InstallSnapshot 7/3 100-200, from n3, term 4
-          | unchanged, InstallSnapshotResponse to n3 term 5 lastIncludedIndex 7 installed false
-      n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 0-50, from n3, term 4 | leader n2
-         | InstallSnapshot 7/4 100-200                                              | received 200 of 7
-    11c.14 [rule 13] the snapshot keeps both lists of a joint configuration, even if this server is in neither
-      n1 | InstallSnapshot 7/4, voters n2 n4, oldVoters n1 n2 n3 | snapshot 7/4 voters n2 n4 oldVoters n1 n2 n3, installed 7
-         | InstallSnapshot 9/4, voters n4 n5, oldVoters n2 n4    | snapshot 9/4 voters n4 n5 oldVoters n2 n4, installed 9
-         | InstallSnapshot 10/4, voters n2                       | snapshot 10/4 voters n2, installed 10
-    11c.15 [rules 14, 15] a leader that receives a snapshot chunk or a reply from a newer term steps down
-      log (2/1) 2, elected | InstallSnapshot 7/4 0-3, term 7 or received 0, term 7 | follower, currentTerm 7
-    11c.24 [rules 13, 16] entries after the snapshot are kept
-      log 1 1 2 2 3                  | InstallSnapshot 3/2 | log (3/2) 2 3, commitIndex 3, lastApplied 3
-      log 1 1 2 2 3, commitIndex 2   | InstallSnapshot 4/2 | log (4/2) 3, commitIndex 4, lastApplied 4
-      log (3/2) 2 3 3, commitIndex 4 | InstallSnapshot 5/3 | log (5/3) 3, commitIndex 5, lastApplied 5
-    11c.25 [rule 16] entries after the snapshot do not count as committed and are not applied
-      log 1 1 2 2 3 | InstallSnapshot 3/2                        | commitIndex 3, lastApplied 3, apply none
-                    | AppendEntries, prevLog 5/3, leaderCommit 5 | apply 4/2 5/3
-    11c.26 [rule 16] a log with a different entry at the snapshot's last index is discarded entirely
-      log 1 1 2 2 3            | InstallSnapshot 3/4 | log (3/4), commitIndex 3, lastApplied 3
-      log 1 1 3 3 3            | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
-      log 1 1 2, commitIndex 2 | InstallSnapshot 3/3 | log (3/3), commitIndex 3, lastApplied 3
-    11c.27 [rule 16] a log that does not extend past the snapshot is empty afterwards
-      log 1 1 2, commitIndex 3   | InstallSnapshot 7/2 | log (7/2), commitIndex 7, lastApplied 7
-      log 1 1 2, commitIndex 2   | InstallSnapshot 3/2 | log (3/2), commitIndex 3, lastApplied 3
-      log (4/2) 2, commitIndex 4 | InstallSnapshot 7/2 | log (7/2), commitIndex 7, lastApplied 7
-    11c.28 [rule 17] a snapshot of already committed entries changes nothing and gets an \`installed\` reply
-      log 1 1 2 2 3, commitIndex 4 | InstallSnapshot 3/2 | unchanged, same snapshot, restore none, installed 3
-      log 1 1 2 2 3, commitIndex 4 | InstallSnapshot 4/2 | unchanged, same snapshot, restore none, installed 4
-      log (3/2) 2 3, commitIndex 4 | InstallSnapshot 2/1 | unchanged, same snapshot, restore none, installed 2
-      n1                           | InstallSnapshot 7/4 | snapshot 7/4
-                                   | InstallSnapshot 7/4 | unchanged, same snapshot, restore none, installed 7
-                                   | InstallSnapshot 6/4 | unchanged, same snapshot, restore none, installed 6
-    11c.29 [rule 17] if a snapshot covers only committed entries, any of its chunks gets an \`installed\` reply
-      log 1 1 2 2 3, commitIndex 4
-        | InstallSnapshot 3/2 0-100 or InstallSnapshot 3/2 200-300 | unchanged, same snapshot, restore none, installed 3
-      log 1 1 2 2 3, commitIndex 2
-        | InstallSnapshot 3/2 0-100 then AppendEntries, prevLog 5/3, leaderCommit 4 | commitIndex 4
-        | InstallSnapshot 3/2 100-200                                               | unchanged, same snapshot, installed 3
-        | InstallSnapshot 3/2 200-300                                               | unchanged, same snapshot, installed 3
-    11c.30 [rules 14, 17] a server that receives a snapshot chunk follows the sender and restarts its timer
-      log (2/1) 2 | InstallSnapshot 7/4 or InstallSnapshot 1/1 or InstallSnapshot 1/1 0-3 | leader n2, resetElectionTimer
-      log (2/1) 2 | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200              | leader n2, resetElectionTimer
-    11c.31 [rules 14, 17] a candidate that receives a snapshot chunk from its own term becomes a follower
-      log 1 1 | electionTimeout                                                               | candidate
-              | InstallSnapshot 7/4 or InstallSnapshot 7/4 0-3 or InstallSnapshot 7/4 250-300 | follower, leader n2
-      log (2/1) 2 | electionTimeout     | candidate
-                  | InstallSnapshot 1/1 | follower, leader n2, installed 1
-  `)
+  test(
+    "11c.11",
+    "a snapshot can arrive in one chunk, and the log then starts where the snapshot ends",
+    { rules: [13] },
+    () => {
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
 
-  rowsWith(["snapshots", "membership"])(`
-    11c.32 [rules 13, 16] the configuration comes from the snapshot, unless the remaining log has a later one
-      n1 | InstallSnapshot 7/4, voters n1 n2 n3 n4 n5 | voters n1 n2 n3 n4 n5, oldVoters none
-      configured 3, voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3
-        | InstallSnapshot 1/1                             | voters n1 n2 n3 n4 n5, oldVoters n1 n2 n3
-        | InstallSnapshot 2/2, term 2, voters n1 n2 n3 n4 | voters n1 n2 n3 n4, oldVoters none
-  `)
+      startingAs(follower({ chapters }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", upTo7))
+        n1.assertState({ log: compacted({ index: 7, term: 4 }), commitIndex: 7, lastApplied: 7 })
+        assertRestored(n1, { lastIncludedIndex: 7 })
+        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
 
-  test("11c.35", "thousands of entries after a snapshot are kept", { rules: [11, 16] }, () => {
-    rowWith(["snapshots"])(`log ${"1 ".repeat(2_500)}2, commitIndex 1, voters n1 n2 n3
-      | compact 1 | lastIndex 2501 | InstallSnapshot 3/1 | snapshot 3/1, lastIndex 2501`)
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 9, lastIncludedTerm: 5 }))
+        n1.assertState({ log: compacted({ index: 9, term: 5 }), commitIndex: 9, lastApplied: 9 })
+        assertRestored(n1, { lastIncludedIndex: 9 })
+        assertChunkReply(n1, { lastIncludedIndex: 9, installed: true })
+      })
+
+      startingAs(follower({ chapters, log: compacted({ index: 3, term: 2 }, 3), commitIndex: 4 }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", upTo7))
+        n1.assertState({ log: compacted({ index: 7, term: 4 }), commitIndex: 7, lastApplied: 7 })
+        assertRestored(n1, { lastIncludedIndex: 7 })
+        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+      })
+
+      startingAs(follower({ chapters }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, snapshotLength: 0 }))
+        n1.assertState({ log: compacted({ index: 7, term: 4 }), commitIndex: 7, lastApplied: 7 })
+        assertRestored(n1, { lastIncludedIndex: 7 })
+        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+      })
+    },
+  )
+
+  test(
+    "11c.12",
+    "a snapshot that arrives in several chunks is installed only when the last chunk arrives",
+    { rules: [13] },
+    () => {
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+
+      startingAs(follower({ chapters, log: logOf(1, 1), commitIndex: 1 }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 100, installed: false })
+        n1.assertUnchanged()
+        assertNotRestored(n1)
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 250 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 250, installed: false })
+        n1.assertUnchanged()
+        assertNotRestored(n1)
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 250, end: 300 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+        assertSnapshot(n1, upTo7)
+        assertRestored(n1, { lastIncludedIndex: 7 })
+      })
+
+      startingAs(follower({ chapters, voters: ["n1", "n2", "n3"] }), (n1) => {
+        // A snapshot of several megabytes.
+        const snapshotLength = 70 * maxChunk
+        for (let offset = 0; offset < snapshotLength; offset += maxChunk) {
+          n1.handle(installSnapshotFrom("n2", { ...upTo7, snapshotLength, offset, end: offset + maxChunk }))
+        }
+        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+        assertSnapshot(n1, upTo7)
+        assertRestored(n1, { lastIncludedIndex: 7 })
+      })
+    },
+  )
+
+  test("11c.13", "a snapshot chunk with a stale term changes nothing; a newer term is adopted", { rules: [14] }, () => {
+    const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 3 }
+
+    startingAs(follower({ chapters, log: logOf(1, 1), currentTerm: 5 }), (n1) => {
+      n1.handle(installSnapshotFrom("n3", { term: 4, ...upTo7 }))
+      n1.assertUnchanged()
+      assertNotRestored(n1)
+      n1.assertElectionTimerNotReset()
+      n1.assertSent("InstallSnapshotResponse", { to: ["n3"], term: 5, installed: false })
+
+      n1.handle(installSnapshotFrom("n3", { term: 6, lastIncludedIndex: 7, lastIncludedTerm: 4 }))
+      n1.assertState({ currentTerm: 6, leader: "n3" })
+      n1.assertSent("InstallSnapshotResponse", { to: ["n3"], term: 6, installed: true })
+    })
+
+    const chunks = [
+      installSnapshotFrom("n3", { term: 4, ...upTo7 }),
+      installSnapshotFrom("n3", { term: 4, ...upTo7, offset: 100, end: 200 }),
+    ]
+    for (const chunk of chunks) {
+      startingAs(follower({ chapters, log: compacted({ index: 7, term: 3 }), currentTerm: 5 }), (n1) => {
+        n1.handle(chunk)
+        n1.assertUnchanged()
+        n1.assertSent("InstallSnapshotResponse", { to: ["n3"], term: 5, lastIncludedIndex: 7, installed: false })
+      })
+    }
+
+    startingAs(follower({ chapters, currentTerm: 5 }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 0, end: 100 }))
+      n1.handle(installSnapshotFrom("n3", { term: 4, lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 0, end: 50 }))
+      n1.assertState({ leader: "n2" })
+
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 100, end: 200 }))
+      assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
+    })
   })
 
-  rowsWith(["snapshots"])(`
-    11c.36 [rules 13, 18] the reply to a chunk at the wrong offset says how much the follower has received
-      n1 | InstallSnapshot 7/4 100-200              | received 0 of 7
-         | InstallSnapshot 7/4 200-300              | received 0 of 7, snapshot 0/0
-         | InstallSnapshot 7/4 0-100                | received 100 of 7
-         | InstallSnapshot 7/4 200-300              | received 100 of 7, snapshot 0/0
-         | InstallSnapshot 7/4 100-200              | received 200 of 7
-         | restart then InstallSnapshot 7/4 200-300 | received 0 of 7, snapshot 0/0
-    11c.37 [rules 13, 18] a chunk that arrives twice is used only once
-      n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200 |
-         | InstallSnapshot 7/4 0-100 or InstallSnapshot 7/4 100-200   | snapshot 0/0
-         | remainingChunks 7/4                                        | snapshot 7/4, restore 7
-      n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-150 then InstallSnapshot 7/4 150-200 |
-         | InstallSnapshot 7/4 100-150 or InstallSnapshot 7/4 150-200 or InstallSnapshot 7/4 150-250   | received 200 of 7
-    11c.38 [rule 18] chunks from two leaders are never mixed, even if they cover the same entries
-      n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 7/4 100-200                   | received 200 of 7
-         | InstallSnapshot 7/4 200-300, from n3, term 6                                 | received 0 of 7, restore none
-         | InstallSnapshot 7/4 0-150, from n3 then InstallSnapshot 7/4 150-300, from n3 | snapshot 7/4
-    11c.39 [rule 18] chunks of two snapshots from the same leader are never mixed
-      n1 | InstallSnapshot 7/4 0-100 then InstallSnapshot 8/4 100-200 | received 0 of 8
-         | InstallSnapshot 8/4 0-100 then InstallSnapshot 7/4 100-200 | snapshot 0/0
-         | InstallSnapshot 8/4 100-200 then remainingChunks 8/4       | snapshot 8/4
-    11c.53 [rules 13, 18] a transfer goes on if entries or heartbeats come between its chunks
-      log 1 1 | InstallSnapshot 7/4 0-100                                           |
-              | AppendEntries, prevLog 9/5 or AppendEntries, prevLog 2/1, entries 2 |
-              | InstallSnapshot 7/4 100-200                                         | received 200 of 7
-  `)
+  test(
+    "11c.14",
+    "the snapshot keeps both lists of a joint configuration, even if this server is in neither",
+    { rules: [13] },
+    () => {
+      startingAs(follower({ chapters }), (n1) => {
+        n1.handle(
+          installSnapshotFrom("n2", {
+            lastIncludedIndex: 7,
+            lastIncludedTerm: 4,
+            configuration: { voters: ["n2", "n4"], oldVoters: ["n1", "n2", "n3"] },
+          }),
+        )
+        assertSnapshot(n1, {
+          lastIncludedIndex: 7,
+          lastIncludedTerm: 4,
+          configuration: { voters: ["n2", "n4"], oldVoters: ["n1", "n2", "n3"] },
+        })
+        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+
+        n1.handle(
+          installSnapshotFrom("n2", {
+            lastIncludedIndex: 9,
+            lastIncludedTerm: 4,
+            configuration: { voters: ["n4", "n5"], oldVoters: ["n2", "n4"] },
+          }),
+        )
+        assertSnapshot(n1, {
+          lastIncludedIndex: 9,
+          lastIncludedTerm: 4,
+          configuration: { voters: ["n4", "n5"], oldVoters: ["n2", "n4"] },
+        })
+        assertChunkReply(n1, { lastIncludedIndex: 9, installed: true })
+
+        n1.handle(
+          installSnapshotFrom("n2", {
+            lastIncludedIndex: 10,
+            lastIncludedTerm: 4,
+            configuration: { voters: ["n2"], oldVoters: [] },
+          }),
+        )
+        assertSnapshot(n1, {
+          lastIncludedIndex: 10,
+          lastIncludedTerm: 4,
+          configuration: { voters: ["n2"], oldVoters: [] },
+        })
+        assertChunkReply(n1, { lastIncludedIndex: 10, installed: true })
+      })
+    },
+  )
+
+  test(
+    "11c.15",
+    "a leader that receives a snapshot chunk or a reply from a newer term steps down",
+    { rules: [14, 15] },
+    () => {
+      const messages = [
+        installSnapshotFrom("n2", { term: 7, lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 0, end: 3 }),
+        snapshotResponseFrom("n2", { term: 7, received: 0 }),
+      ]
+      for (const message of messages) {
+        startingAs(newLeader({ chapters, log: compacted({ index: 2, term: 1 }, 2), currentTerm: 6 }), (n1) => {
+          n1.handle(message)
+          n1.assertState({ role: "follower", currentTerm: 7 })
+        })
+      }
+    },
+  )
+
+  test("11c.24", "entries after the snapshot are kept", { rules: [13, 16] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3) }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 2 }))
+      n1.assertState({ log: compacted({ index: 3, term: 2 }, 2, 3), commitIndex: 3, lastApplied: 3 })
+    })
+
+    startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3), commitIndex: 2 }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 4, lastIncludedTerm: 2 }))
+      n1.assertState({ log: compacted({ index: 4, term: 2 }, 3), commitIndex: 4, lastApplied: 4 })
+    })
+
+    startingAs(follower({ chapters, log: compacted({ index: 3, term: 2 }, 2, 3, 3), commitIndex: 4 }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 5, lastIncludedTerm: 3 }))
+      n1.assertState({ log: compacted({ index: 5, term: 3 }, 3), commitIndex: 5, lastApplied: 5 })
+    })
+  })
+
+  test("11c.25", "entries after the snapshot do not count as committed and are not applied", { rules: [16] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3) }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 2 }))
+      n1.assertState({ commitIndex: 3, lastApplied: 3 })
+      n1.assertApplied([])
+
+      n1.handle(appendEntriesFrom("n2", { prevLogIndex: 5, prevLogTerm: 3, leaderCommit: 5 }))
+      n1.assertApplied([
+        { index: 4, term: 2 },
+        { index: 5, term: 3 },
+      ])
+    })
+  })
+
+  test(
+    "11c.26",
+    "a log with a different entry at the snapshot's last index is discarded entirely",
+    { rules: [16] },
+    () => {
+      startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3) }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 4 }))
+        n1.assertState({ log: compacted({ index: 3, term: 4 }), commitIndex: 3, lastApplied: 3 })
+      })
+
+      startingAs(follower({ chapters, log: logOf(1, 1, 3, 3, 3) }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 2 }))
+        n1.assertState({ log: compacted({ index: 3, term: 2 }), commitIndex: 3, lastApplied: 3 })
+      })
+
+      startingAs(follower({ chapters, log: logOf(1, 1, 2), commitIndex: 2 }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 3 }))
+        n1.assertState({ log: compacted({ index: 3, term: 3 }), commitIndex: 3, lastApplied: 3 })
+      })
+    },
+  )
+
+  test("11c.27", "a log that does not extend past the snapshot is empty afterwards", { rules: [16] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 1, 2), commitIndex: 3 }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 2 }))
+      n1.assertState({ log: compacted({ index: 7, term: 2 }), commitIndex: 7, lastApplied: 7 })
+    })
+
+    startingAs(follower({ chapters, log: logOf(1, 1, 2), commitIndex: 2 }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 2 }))
+      n1.assertState({ log: compacted({ index: 3, term: 2 }), commitIndex: 3, lastApplied: 3 })
+    })
+
+    startingAs(follower({ chapters, log: compacted({ index: 4, term: 2 }, 2), commitIndex: 4 }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 2 }))
+      n1.assertState({ log: compacted({ index: 7, term: 2 }), commitIndex: 7, lastApplied: 7 })
+    })
+  })
+
+  test(
+    "11c.28",
+    "a snapshot of already committed entries changes nothing and gets an `installed` reply",
+    { rules: [17] },
+    () => {
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+
+      const cases = [
+        { log: logOf(1, 1, 2, 2, 3), lastIncludedIndex: 3, lastIncludedTerm: 2 },
+        { log: logOf(1, 1, 2, 2, 3), lastIncludedIndex: 4, lastIncludedTerm: 2 },
+        { log: compacted({ index: 3, term: 2 }, 2, 3), lastIncludedIndex: 2, lastIncludedTerm: 1 },
+      ]
+      for (const { log, lastIncludedIndex, lastIncludedTerm } of cases) {
+        startingAs(follower({ chapters, log, commitIndex: 4 }), (n1) => {
+          n1.handle(installSnapshotFrom("n2", { lastIncludedIndex, lastIncludedTerm }))
+          n1.assertUnchanged()
+          assertSnapshotUnchanged(n1)
+          assertNotRestored(n1)
+          assertChunkReply(n1, { lastIncludedIndex, installed: true })
+        })
+      }
+
+      startingAs(follower({ chapters }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", upTo7))
+        assertSnapshot(n1, upTo7)
+
+        n1.handle(installSnapshotFrom("n2", upTo7))
+        n1.assertUnchanged()
+        assertSnapshotUnchanged(n1)
+        assertNotRestored(n1)
+        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 6, lastIncludedTerm: 4 }))
+        n1.assertUnchanged()
+        assertSnapshotUnchanged(n1)
+        assertNotRestored(n1)
+        assertChunkReply(n1, { lastIncludedIndex: 6, installed: true })
+      })
+    },
+  )
+
+  test(
+    "11c.29",
+    "if a snapshot covers only committed entries, any of its chunks gets an `installed` reply",
+    { rules: [17] },
+    () => {
+      const upTo3 = { lastIncludedIndex: 3, lastIncludedTerm: 2 }
+
+      const cases = [
+        { offset: 0, end: 100 },
+        { offset: 200, end: 300 },
+      ]
+      for (const { offset, end } of cases) {
+        startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3), commitIndex: 4 }), (n1) => {
+          n1.handle(installSnapshotFrom("n2", { ...upTo3, offset, end }))
+          n1.assertUnchanged()
+          assertSnapshotUnchanged(n1)
+          assertNotRestored(n1)
+          assertChunkReply(n1, { lastIncludedIndex: 3, installed: true })
+        })
+      }
+
+      startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3), commitIndex: 2 }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo3, offset: 0, end: 100 }))
+        n1.handle(appendEntriesFrom("n2", { prevLogIndex: 5, prevLogTerm: 3, leaderCommit: 4 }))
+        n1.assertState({ commitIndex: 4 })
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo3, offset: 100, end: 200 }))
+        n1.assertUnchanged()
+        assertSnapshotUnchanged(n1)
+        assertChunkReply(n1, { lastIncludedIndex: 3, installed: true })
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo3, offset: 200, end: 300 }))
+        n1.assertUnchanged()
+        assertSnapshotUnchanged(n1)
+        assertChunkReply(n1, { lastIncludedIndex: 3, installed: true })
+      })
+    },
+  )
+
+  test(
+    "11c.30",
+    "a server that receives a snapshot chunk follows the sender and restarts its timer",
+    { rules: [14, 17] },
+    () => {
+      const start = follower({ chapters, log: compacted({ index: 2, term: 1 }, 2) })
+
+      const chunks = [
+        installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4 }),
+        installSnapshotFrom("n2", { lastIncludedIndex: 1, lastIncludedTerm: 1 }),
+        installSnapshotFrom("n2", { lastIncludedIndex: 1, lastIncludedTerm: 1, offset: 0, end: 3 }),
+      ]
+      for (const chunk of chunks) {
+        startingAs(start, (n1) => {
+          n1.handle(chunk)
+          n1.assertState({ leader: "n2" })
+          n1.assertElectionTimerReset()
+        })
+      }
+
+      const cases = [
+        { offset: 0, end: 100 },
+        { offset: 100, end: 200 },
+      ]
+      for (const { offset, end } of cases) {
+        startingAs(start, (n1) => {
+          n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, offset, end }))
+          n1.assertState({ leader: "n2" })
+          n1.assertElectionTimerReset()
+        })
+      }
+    },
+  )
+
+  test(
+    "11c.31",
+    "a candidate that receives a snapshot chunk from its own term becomes a follower",
+    { rules: [14, 17] },
+    () => {
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+
+      const chunks = [
+        installSnapshotFrom("n2", upTo7),
+        installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 3 }),
+        installSnapshotFrom("n2", { ...upTo7, offset: 250, end: 300 }),
+      ]
+      for (const chunk of chunks) {
+        startingAs(follower({ chapters, log: logOf(1, 1) }), (n1) => {
+          n1.handle(electionTimeout)
+          n1.assertState({ role: "candidate" })
+
+          n1.handle(chunk)
+          n1.assertState({ role: "follower", leader: "n2" })
+        })
+      }
+
+      startingAs(follower({ chapters, log: compacted({ index: 2, term: 1 }, 2) }), (n1) => {
+        n1.handle(electionTimeout)
+        n1.assertState({ role: "candidate" })
+
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 1, lastIncludedTerm: 1 }))
+        n1.assertState({ role: "follower", leader: "n2" })
+        assertChunkReply(n1, { lastIncludedIndex: 1, installed: true })
+      })
+    },
+  )
+
+  test(
+    "11c.32",
+    "the configuration comes from the snapshot, unless the remaining log has a later one",
+    { rules: [13, 16] },
+    () => {
+      startingAs(follower({ chapters: ["snapshots", "membership"] }), (n1) => {
+        n1.handle(
+          installSnapshotFrom("n2", {
+            lastIncludedIndex: 7,
+            lastIncludedTerm: 4,
+            configuration: { voters: ["n1", "n2", "n3", "n4", "n5"], oldVoters: [] },
+          }),
+        )
+        n1.assertState({ voters: ["n1", "n2", "n3", "n4", "n5"], oldVoters: [] })
+      })
+
+      const start = followerDuringChange({
+        chapters: ["snapshots", "membership"],
+        servers: 3,
+        voters: ["n1", "n2", "n3", "n4", "n5"],
+        oldVoters: ["n1", "n2", "n3"],
+      })
+      startingAs(start, (n1) => {
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 1, lastIncludedTerm: 1 }))
+        n1.assertState({ voters: ["n1", "n2", "n3", "n4", "n5"], oldVoters: ["n1", "n2", "n3"] })
+
+        n1.handle(
+          installSnapshotFrom("n2", {
+            term: 2,
+            lastIncludedIndex: 2,
+            lastIncludedTerm: 2,
+            configuration: { voters: ["n1", "n2", "n3", "n4"], oldVoters: [] },
+          }),
+        )
+        n1.assertState({ voters: ["n1", "n2", "n3", "n4"], oldVoters: [] })
+      })
+    },
+  )
+
+  test("11c.35", "thousands of entries after a snapshot are kept", { rules: [11, 16] }, () => {
+    const log = logOf(...Array<number>(2_500).fill(1), 2)
+
+    startingAs(follower({ chapters, log, commitIndex: 1, voters: ["n1", "n2", "n3"] }), (n1) => {
+      n1.compact({ upTo: 1 })
+      n1.assertLastIndex(2501)
+
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 1 }))
+      assertSnapshot(n1, { lastIncludedIndex: 3, lastIncludedTerm: 1 })
+      n1.assertLastIndex(2501)
+    })
+  })
+
+  test(
+    "11c.36",
+    "the reply to a chunk at the wrong offset says how much the follower has received",
+    { rules: [13, 18] },
+    () => {
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+
+      startingAs(follower({ chapters }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 0, installed: false })
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 200, end: 300 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 0, installed: false })
+        assertNoSnapshot(n1)
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 100, installed: false })
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 200, end: 300 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 100, installed: false })
+        assertNoSnapshot(n1)
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
+
+        n1.restart()
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 200, end: 300 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 0, installed: false })
+        assertNoSnapshot(n1)
+      })
+    },
+  )
+
+  test("11c.37", "a chunk that arrives twice is used only once", { rules: [13, 18] }, () => {
+    const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+
+    const cases = [
+      { offset: 0, end: 100 },
+      { offset: 100, end: 200 },
+    ]
+    for (const { offset, end } of cases) {
+      startingAs(follower({ chapters }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }))
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset, end }))
+        assertNoSnapshot(n1)
+
+        handleRemainingChunks(n1, upTo7)
+        assertSnapshot(n1, upTo7)
+        assertRestored(n1, { lastIncludedIndex: 7 })
+      })
+    }
+
+    const moreCases = [
+      { offset: 100, end: 150 },
+      { offset: 150, end: 200 },
+      { offset: 150, end: 250 },
+    ]
+    for (const { offset, end } of moreCases) {
+      startingAs(follower({ chapters }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 150 }))
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 150, end: 200 }))
+        n1.ignoreResults()
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset, end }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
+      })
+    }
+  })
+
+  test(
+    "11c.38",
+    "chunks from two leaders are never mixed, even if they cover the same entries",
+    { rules: [18] },
+    () => {
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+
+      startingAs(follower({ chapters, currentTerm: 5 }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
+
+        n1.handle(installSnapshotFrom("n3", { term: 6, ...upTo7, offset: 200, end: 300 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 0, installed: false })
+        assertNotRestored(n1)
+
+        n1.handle(installSnapshotFrom("n3", { ...upTo7, offset: 0, end: 150 }))
+        n1.handle(installSnapshotFrom("n3", { ...upTo7, offset: 150, end: 300 }))
+        assertSnapshot(n1, upTo7)
+      })
+    },
+  )
+
+  test("11c.39", "chunks of two snapshots from the same leader are never mixed", { rules: [18] }, () => {
+    const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+    const upTo8 = { lastIncludedIndex: 8, lastIncludedTerm: 4 }
+
+    startingAs(follower({ chapters }), (n1) => {
+      n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+      n1.handle(installSnapshotFrom("n2", { ...upTo8, offset: 100, end: 200 }))
+      assertChunkReply(n1, { lastIncludedIndex: 8, received: 0, installed: false })
+
+      n1.handle(installSnapshotFrom("n2", { ...upTo8, offset: 0, end: 100 }))
+      n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }))
+      assertNoSnapshot(n1)
+
+      n1.handle(installSnapshotFrom("n2", { ...upTo8, offset: 100, end: 200 }))
+      handleRemainingChunks(n1, upTo8)
+      assertSnapshot(n1, upTo8)
+    })
+  })
+
+  test("11c.53", "a transfer goes on if entries or heartbeats come between its chunks", { rules: [13, 18] }, () => {
+    const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+
+    const messages = [
+      appendEntriesFrom("n2", { prevLogIndex: 9, prevLogTerm: 5 }),
+      appendEntriesFrom("n2", { prevLogIndex: 2, prevLogTerm: 1, entries: entries({ firstIndex: 3, terms: [2] }) }),
+    ]
+    for (const message of messages) {
+      startingAs(follower({ chapters, log: logOf(1, 1) }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+        n1.handle(message)
+        n1.ignoreResults()
+
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }))
+        assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
+      })
+    }
+  })
 })

@@ -1,61 +1,216 @@
 /**
  * Tests how a server compacts its log (chapter 3).
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertEqual } from "#suite"
-import { rowsWith } from "../support/rows/rows.ts"
+import { appendEntriesFrom, electionTimeout, successFrom } from "../../support/inputs.ts"
+import { compacted, entries, logOf } from "../../support/raft/build.ts"
 import { clusterWithLeader } from "../support/clusters/initial-states.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { follower, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
+import { changeMembershipTo, proposal } from "../support/inputs.ts"
+import { assertConfigurationsInLog } from "../support/membership/configuration-entries.ts"
+import { heartbeatAndAcknowledge } from "../support/snapshots/actions.ts"
+import {
+  assertEntriesSent,
+  assertNoSnapshot,
+  assertNotRestored,
+  assertSnapshot,
+  assertSnapshotUnchanged,
+} from "../support/snapshots/assertions.ts"
+
+const chapters = ["snapshots"] as const
 
 group("11c", "Snapshots", () => {
-  rowsWith(["snapshots"])(`
-    11c.1 [rule 11] compaction removes the entries up to the given index and keeps later ones
-      log 1 1 2 3 3, commitIndex 4 | compact 3 | log (3/2) 3 3, unchanged but log, restore none, apply none
-    11c.2 [rule 11] all applied entries can be removed, in one step or several
-      log 1 1 2 3 4, commitIndex 4             | compact 2 | snapshot 2/1
-                                               | compact 3 | snapshot 3/2
-                                               | compact 4 | snapshot 4/3, log (4/3) 4
-      log 1 1, commitIndex 2                   | compact 2 | log (2/1)
-      log 1 1, commitIndex 2, snapshotLength 0 | compact 2 | log (2/1)
-    11c.3 [rule 11] after compaction, a leader's entry indexes continue where they left off
-      log 1 1 2, elected
-        | propose then success 4, from n2 n3 then compact 4 | log (4/6)
-        | propose then answered heartbeat                   | accepted 5/6, entry 5 to n2, no InstallSnapshot
-      leads 1 | propose then compact | log (2/1)
-              | propose then compact | log (3/1), commitIndex 3, no InstallSnapshot
-  `)
+  test("11c.1", "compaction removes the entries up to the given index and keeps later ones", { rules: [11] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 1, 2, 3, 3), commitIndex: 4 }), (n1) => {
+      n1.compact({ upTo: 3 })
+      n1.assertState({ log: compacted({ index: 3, term: 2 }, 3, 3) })
+      n1.assertUnchanged({ except: ["log"] })
+      assertNotRestored(n1)
+      n1.assertApplied([])
+    })
+  })
 
-  rowsWith(["snapshots", "membership"])(`
-    11c.4 [rule 11] the snapshot has the configuration that was in effect after its last entry
-      leads 3
-        | changeMembership n1 n2 then propose then 6x heartbeat | configurations 2
-        | propose then heartbeat                                | commitIndex 6
-        | compact 2                                             | snapshot 2/1 voters n1 n2 n3
-        | compact 3                                             | snapshot 3/1 voters n1 n2 oldVoters n1 n2 n3
-        | compact 4                                             | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3
-        | compact 5                                             | snapshot 5/1 voters n1 n2
-        | compact 6                                             | snapshot 6/1 voters n1 n2, voters n1 n2
-      leads 3
-        | changeMembership n1 n2 then propose then 6x heartbeat | configurations 2
-        | propose then heartbeat | commitIndex 6
-        | compact 4              | snapshot 4/1 voters n1 n2 oldVoters n1 n2 n3, voters n1 n2
-        | compact 6              | snapshot 6/1 voters n1 n2
-  `)
+  test("11c.2", "all applied entries can be removed, in one step or several", { rules: [11] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 1, 2, 3, 4), commitIndex: 4 }), (n1) => {
+      n1.compact({ upTo: 2 })
+      assertSnapshot(n1, { lastIncludedIndex: 2, lastIncludedTerm: 1 })
 
-  rowsWith(["snapshots"])(`
-    11c.5 [rule 12] unapplied entries are kept
-      log 1 1 2 3 3, commitIndex 3 | compact 4 or compact 9 | unchanged, snapshot 0/0, effects none
-      log 1 1                      | compact 1              | unchanged, snapshot 0/0, effects none
-    11c.6 [rule 12] compacting to an index at or before the start of the log changes nothing
-      log (3/2) 3 3, commitIndex 4 | compact 3 or compact 2 or compact 0 | unchanged, same snapshot, effects none
-      log 1 1, commitIndex 2       | compact 0                           | unchanged, same snapshot, effects none
-    11c.7 [rule 11] a candidate compacts too, and compacting changes nothing else
-      log 1 1 2, commitIndex 2 | electionTimeout | candidate
-                               | compact 2       | log (2/1) 2, unchanged but log, effects none
-  `)
+      n1.compact({ upTo: 3 })
+      assertSnapshot(n1, { lastIncludedIndex: 3, lastIncludedTerm: 2 })
+
+      n1.compact({ upTo: 4 })
+      assertSnapshot(n1, { lastIncludedIndex: 4, lastIncludedTerm: 3 })
+      n1.assertState({ log: compacted({ index: 4, term: 3 }, 4) })
+    })
+
+    startingAs(follower({ chapters, log: logOf(1, 1), commitIndex: 2 }), (n1) => {
+      n1.compact({ upTo: 2 })
+      n1.assertState({ log: compacted({ index: 2, term: 1 }) })
+    })
+
+    startingAs(follower({ chapters, log: logOf(1, 1), commitIndex: 2, snapshotLength: 0 }), (n1) => {
+      n1.compact({ upTo: 2 })
+      n1.assertState({ log: compacted({ index: 2, term: 1 }) })
+    })
+  })
+
+  test("11c.3", "after compaction, a leader's entry indexes continue where they left off", { rules: [11] }, () => {
+    startingAs(newLeader({ chapters, log: logOf(1, 1, 2), currentTerm: 6 }), (n1) => {
+      n1.handle(proposal)
+      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 4 }))
+      n1.compact({ upTo: 4 })
+      n1.assertState({ log: compacted({ index: 4, term: 6 }) })
+
+      n1.handle(proposal)
+      heartbeatAndAcknowledge(n1)
+      n1.assertProposalAccepted({ index: 5, term: 6 })
+      assertEntriesSent(n1, { to: "n2", firstIndex: 5 })
+      n1.assertNotSent("InstallSnapshot")
+    })
+
+    startingAs(leaderOfCluster({ chapters, servers: 1 }), (n1) => {
+      n1.handle(proposal)
+      n1.compact()
+      n1.assertState({ log: compacted({ index: 2, term: 1 }) })
+
+      n1.handle(proposal)
+      n1.compact()
+      n1.assertState({ log: compacted({ index: 3, term: 1 }), commitIndex: 3 })
+      n1.assertNotSent("InstallSnapshot")
+    })
+  })
+
+  test("11c.4", "the snapshot has the configuration that was in effect after its last entry", { rules: [11] }, () => {
+    const start = leaderOfCluster({ chapters: ["snapshots", "membership"], servers: 3 })
+
+    startingAs(start, (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.handle(proposal)
+      n1.heartbeatAndSettle({ times: 6 })
+      assertConfigurationsInLog(n1, { count: 2 })
+
+      n1.handle(proposal)
+      n1.heartbeatAndSettle()
+      n1.assertState({ commitIndex: 6 })
+
+      n1.compact({ upTo: 2 })
+      assertSnapshot(n1, {
+        lastIncludedIndex: 2,
+        lastIncludedTerm: 1,
+        configuration: { voters: ["n1", "n2", "n3"], oldVoters: [] },
+      })
+
+      n1.compact({ upTo: 3 })
+      assertSnapshot(n1, {
+        lastIncludedIndex: 3,
+        lastIncludedTerm: 1,
+        configuration: { voters: ["n1", "n2"], oldVoters: ["n1", "n2", "n3"] },
+      })
+
+      n1.compact({ upTo: 4 })
+      assertSnapshot(n1, {
+        lastIncludedIndex: 4,
+        lastIncludedTerm: 1,
+        configuration: { voters: ["n1", "n2"], oldVoters: ["n1", "n2", "n3"] },
+      })
+
+      n1.compact({ upTo: 5 })
+      assertSnapshot(n1, {
+        lastIncludedIndex: 5,
+        lastIncludedTerm: 1,
+        configuration: { voters: ["n1", "n2"], oldVoters: [] },
+      })
+
+      n1.compact({ upTo: 6 })
+      assertSnapshot(n1, {
+        lastIncludedIndex: 6,
+        lastIncludedTerm: 1,
+        configuration: { voters: ["n1", "n2"], oldVoters: [] },
+      })
+      n1.assertState({ voters: ["n1", "n2"] })
+    })
+
+    startingAs(start, (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.handle(proposal)
+      n1.heartbeatAndSettle({ times: 6 })
+      assertConfigurationsInLog(n1, { count: 2 })
+
+      n1.handle(proposal)
+      n1.heartbeatAndSettle()
+      n1.assertState({ commitIndex: 6 })
+
+      n1.compact({ upTo: 4 })
+      assertSnapshot(n1, {
+        lastIncludedIndex: 4,
+        lastIncludedTerm: 1,
+        configuration: { voters: ["n1", "n2"], oldVoters: ["n1", "n2", "n3"] },
+      })
+      n1.assertState({ voters: ["n1", "n2"] })
+
+      n1.compact({ upTo: 6 })
+      assertSnapshot(n1, {
+        lastIncludedIndex: 6,
+        lastIncludedTerm: 1,
+        configuration: { voters: ["n1", "n2"], oldVoters: [] },
+      })
+    })
+  })
+
+  test("11c.5", "unapplied entries are kept", { rules: [12] }, () => {
+    for (const upTo of [4, 9]) {
+      startingAs(follower({ chapters, log: logOf(1, 1, 2, 3, 3), commitIndex: 3 }), (n1) => {
+        n1.compact({ upTo })
+        n1.assertUnchanged()
+        assertNoSnapshot(n1)
+        n1.assertNoEffects()
+      })
+    }
+
+    startingAs(follower({ chapters, log: logOf(1, 1) }), (n1) => {
+      n1.compact({ upTo: 1 })
+      n1.assertUnchanged()
+      assertNoSnapshot(n1)
+      n1.assertNoEffects()
+    })
+  })
+
+  test("11c.6", "compacting to an index at or before the start of the log changes nothing", { rules: [12] }, () => {
+    for (const upTo of [3, 2, 0]) {
+      startingAs(follower({ chapters, log: compacted({ index: 3, term: 2 }, 3, 3), commitIndex: 4 }), (n1) => {
+        n1.compact({ upTo })
+        n1.assertUnchanged()
+        assertSnapshotUnchanged(n1)
+        n1.assertNoEffects()
+      })
+    }
+
+    startingAs(follower({ chapters, log: logOf(1, 1), commitIndex: 2 }), (n1) => {
+      n1.compact({ upTo: 0 })
+      n1.assertUnchanged()
+      assertSnapshotUnchanged(n1)
+      n1.assertNoEffects()
+    })
+  })
+
+  test("11c.7", "a candidate compacts too, and compacting changes nothing else", { rules: [11] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 1, 2), commitIndex: 2 }), (n1) => {
+      n1.handle(electionTimeout)
+      n1.assertState({ role: "candidate" })
+
+      n1.compact({ upTo: 2 })
+      n1.assertState({ log: compacted({ index: 2, term: 1 }, 2) })
+      n1.assertUnchanged({ except: ["log"] })
+      n1.assertNoEffects()
+    })
+  })
 
   test("11c.8", "a follower that compacts while its replies are lost still gets later entries", { rules: [11] }, () => {
-    const cluster = clusterWithLeader(["snapshots"])
+    const cluster = clusterWithLeader(chapters)
 
     // n2 stores and commits 101 entries, but its replies are lost. That is one more than fits in a message of project
     // 5. With fewer entries, a leader that advances nextIndex as it sends would happen to reach the base of n2's log,
@@ -79,13 +234,61 @@ group("11c", "Snapshots", () => {
     assertEqual(cluster.node("n2").lastApplied, cluster.node("n1").lastApplied, scenario)
   })
 
-  rowsWith(["snapshots"])(`
-    11c.9 [rule 11] after compaction, a follower accepts a message that repeats discarded entries
-      log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 1/1, entries 1 2 2 5, leaderCommit 5 | log (3/2) 2 5, success 5, commitIndex 5
-      log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 2/1, entries 2 5                     | log (3/2) 5, success 4
-      log 1 1 2 2, commitIndex 3 | compact 3 then AppendEntries, prevLog 1/1, entries 1                       | log (3/2) 2, success 3
-    11c.10 [rules 11, 13] after a crash, a server resumes where its snapshot ends
-      log 1 1 2 3 3, commitIndex 4 | compact 3 then restart                     | commitIndex 3, lastApplied 3, snapshot 3/2
-                                   | AppendEntries, prevLog 4/3, leaderCommit 4 | apply 4/3
-  `)
+  test(
+    "11c.9",
+    "after compaction, a follower accepts a message that repeats discarded entries",
+    { rules: [11] },
+    () => {
+      const start = follower({ chapters, log: logOf(1, 1, 2, 2), commitIndex: 3 })
+
+      startingAs(start, (n1) => {
+        n1.compact({ upTo: 3 })
+        n1.handle(
+          appendEntriesFrom("n2", {
+            prevLogIndex: 1,
+            prevLogTerm: 1,
+            entries: entries({ firstIndex: 2, terms: [1, 2, 2, 5] }),
+            leaderCommit: 5,
+          }),
+        )
+        n1.assertState({ log: compacted({ index: 3, term: 2 }, 2, 5) })
+        n1.assertReply({ success: true, matchIndex: 5 })
+        n1.assertState({ commitIndex: 5 })
+      })
+
+      startingAs(start, (n1) => {
+        n1.compact({ upTo: 3 })
+        n1.handle(
+          appendEntriesFrom("n2", {
+            prevLogIndex: 2,
+            prevLogTerm: 1,
+            entries: entries({ firstIndex: 3, terms: [2, 5] }),
+          }),
+        )
+        n1.assertState({ log: compacted({ index: 3, term: 2 }, 5) })
+        n1.assertReply({ success: true, matchIndex: 4 })
+      })
+
+      startingAs(start, (n1) => {
+        n1.compact({ upTo: 3 })
+        n1.handle(
+          appendEntriesFrom("n2", { prevLogIndex: 1, prevLogTerm: 1, entries: entries({ firstIndex: 2, terms: [1] }) }),
+        )
+        n1.assertState({ log: compacted({ index: 3, term: 2 }, 2) })
+        n1.assertReply({ success: true, matchIndex: 3 })
+      })
+    },
+  )
+
+  test("11c.10", "after a crash, a server resumes where its snapshot ends", { rules: [11, 13] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 1, 2, 3, 3), commitIndex: 4 }), (n1) => {
+      n1.compact({ upTo: 3 })
+      n1.restart()
+      n1.assertState({ commitIndex: 3, lastApplied: 3 })
+      assertSnapshot(n1, { lastIncludedIndex: 3, lastIncludedTerm: 2 })
+
+      n1.handle(appendEntriesFrom("n2", { prevLogIndex: 4, prevLogTerm: 3, leaderCommit: 4 }))
+      n1.assertApplied([{ index: 4, term: 3 }])
+    })
+  })
 })

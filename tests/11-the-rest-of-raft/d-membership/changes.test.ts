@@ -2,17 +2,31 @@
  * Tests unusual membership changes (chapter 4): repeated and replaced requests, servers that join or leave, and changes
  * together with other chapters. `configurations.test.ts` has the basic cases.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertEqual, forSeeds } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
-import { appendEntries, leader, logOf, servers } from "../../support/raft/build.ts"
+import { appendEntriesFrom, requestVoteFrom, successFrom } from "../../support/inputs.ts"
+import { appendEntries, compacted, entries, leader, logOf, servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
+import { clusterWithLeader } from "../support/clusters/initial-states.ts"
+import { runFullSchedule } from "../support/clusters/schedule.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import {
+  follower,
+  followerDuringChange,
+  followerOfSilentLeader,
+  leaderOfCluster,
+  newLeader,
+} from "../support/driver/starts.ts"
+import { changeMembershipTo, installSnapshotFrom, preVoteFrom, proposal } from "../support/inputs.ts"
+import { assertConfigurationsInLog, deliverUntil } from "../support/membership/configuration-entries.ts"
+import { assertPreVoteGranted } from "../support/prevote/assertions.ts"
 import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
-import { rowsWith } from "../support/rows/rows.ts"
-import { clusterWithLeader, clusterFromText } from "../support/clusters/initial-states.ts"
-import { runFullSchedule } from "../support/clusters/schedule.ts"
+
+const chapters = ["membership"] as const
 
 // In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.
 
@@ -31,7 +45,7 @@ group("11d", "Every kind of change", () => {
       const filler = Array.from({ length: 1_500 }, (_, i) => lookalikes[i % lookalikes.length] ?? null)
       const commands = [only("n1", "n2"), only("n2", "n3"), ...filler, only("n2", "n4"), only("n2", "n5"), "last"]
       const entries = commands.map((command) => ({ term: 5, command }))
-      const cluster = clusterFromText(["membership"], "n1")
+      const cluster = follower({ chapters }).build()
 
       /**
        * Sends n1 the log of the leader of `term`, which consists of the first `kept` entries and a no-op entry. Checks
@@ -58,31 +72,97 @@ group("11d", "Every kind of change", () => {
     },
   )
 
-  rowsWith(["membership"])(`
-    11d.33 [rule 26] requesting the list that is in effect is a change like any other
-      leads 3 | changeMembership n1 n2 n3 or changeMembership n3 n1 n2 | not declined, configurations 1, oldVoters n1 n2 n3
-              | 4x heartbeat                                           | all configurations 2, all oldVoters none
-      leads 1 | changeMembership n1                                    | not declined, configurations 2, commitIndex 4
-              | changeMembership n1 n2 n3 n4 n5 n6 n7 n8 n9 n10 n11    | not declined
-    11d.34 [rules 26, 28] a request that is declined does not disturb the change that is waiting
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4               | not declined
-                               | changeMembership none or changeMembership n1 n1 | declined
-                               | 6x heartbeat                               | voters n1 n2 n3 n4, oldVoters none
-    11d.35 [rule 28] a new server need not have the entries that were appended after the request
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 3x propose then success 1, from n4 | configurations 0
-                               | success 2, from n4                                                   | configurations 1
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose then success 3 then success 2, from n4 | configurations 1
-    11d.36 [rule 28] a change that is requested again replaces the first request, and starts anew
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then propose | not declined
-                               | changeMembership n1 n2 n3 n4              | declined
-                               | success 2, from n4                        | configurations 0
-  `)
+  test("11d.33", "requesting the list that is in effect is a change like any other", { rules: [26] }, () => {
+    for (const voters of [
+      ["n1", "n2", "n3"],
+      ["n3", "n1", "n2"],
+    ]) {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { allServers }) => {
+        n1.handle(changeMembershipTo(voters))
+        n1.assertNotDeclined()
+        assertConfigurationsInLog(n1, { count: 1 })
+        n1.assertState({ oldVoters: ["n1", "n2", "n3"] })
+
+        n1.heartbeatAndSettle({ times: 4 })
+        for (const server of allServers) {
+          assertConfigurationsInLog(server, { count: 2 })
+          server.assertState({ oldVoters: [] })
+        }
+      })
+    }
+
+    startingAs(leaderOfCluster({ chapters, servers: 1 }), (n1) => {
+      n1.handle(changeMembershipTo(["n1"]))
+      n1.assertNotDeclined()
+      assertConfigurationsInLog(n1, { count: 2 })
+      n1.assertState({ commitIndex: 4 })
+
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9", "n10", "n11"]))
+      n1.assertNotDeclined()
+    })
+  })
+
+  test("11d.34", "a request that is declined does not disturb the change that is waiting", { rules: [26, 28] }, () => {
+    for (const voters of [[], ["n1", "n1"]]) {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.assertNotDeclined()
+
+        n1.handle(changeMembershipTo(voters))
+        n1.assertDeclined()
+
+        n1.heartbeatAndSettle({ times: 6 })
+        n1.assertState({ voters: ["n1", "n2", "n3", "n4"], oldVoters: [] })
+      })
+    }
+  })
+
+  test("11d.35", "a new server need not have the entries that were appended after the request", { rules: [28] }, () => {
+    const start = leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] })
+
+    startingAs(start, (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      n1.handle(proposal, { times: 3 })
+      n1.handle(successFrom("n4", { matchIndex: 1 }))
+      assertConfigurationsInLog(n1, { count: 0 })
+
+      n1.handle(successFrom("n4", { matchIndex: 2 }))
+      assertConfigurationsInLog(n1, { count: 1 })
+    })
+
+    startingAs(start, (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      n1.handle(proposal)
+      n1.handle(successFrom("n2", { matchIndex: 3 }))
+      n1.handle(successFrom("n4", { matchIndex: 2 }))
+      assertConfigurationsInLog(n1, { count: 1 })
+    })
+  })
+
+  test(
+    "11d.36",
+    "a change that is requested again replaces the first request, and starts anew",
+    { rules: [28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.handle(proposal)
+        n1.assertNotDeclined()
+
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.assertDeclined()
+
+        n1.handle(successFrom("n4", { matchIndex: 2 }))
+        assertConfigurationsInLog(n1, { count: 0 })
+      })
+    },
+  )
 
   test("11d.37", "any list of voters can be replaced by any other", { rules: [22, 23, 24, 25, 28] }, () => {
     const lists = ["n1", "n2", "n1 n2", "n2 n3", "n1 n2 n3", "n3 n4 n5", "n5 n4 n3 n2 n1"].map((ids) => ids.split(" "))
     for (const from of lists.filter(([first]) => first === "n1")) {
       for (const voters of lists) {
-        const cluster = clusterWithLeader(["membership"], 5, { voters: from })
+        const cluster = clusterWithLeader(chapters, 5, { voters: from })
         cluster.handle("n1", { type: "changeMembership", voters })
         cluster.heartbeatRounds("n1", 8, ({ id, commitIndex }) => !voters.includes(id) || commitIndex === 4)
 
@@ -100,63 +180,223 @@ group("11d", "Every kind of change", () => {
     }
   })
 
-  rowsWith(["membership", "snapshots"])(`
-    11d.38 [rules 23, 26] a change starts and ends even if the whole log was compacted
-      leads 3 | compact then changeMembership n1 n2 | not declined, oldVoters n1 n2 n3
-      voters n1 n2, oldVoters n1 n2 n3, log (4/2), elected | success all then success all | voters n1 n2, oldVoters none
-  `)
+  test("11d.38", "a change starts and ends even if the whole log was compacted", { rules: [23, 26] }, () => {
+    startingAs(leaderOfCluster({ chapters: ["membership", "snapshots"], servers: 3 }), (n1) => {
+      n1.compact()
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.assertNotDeclined()
+      n1.assertState({ oldVoters: ["n1", "n2", "n3"] })
+    })
 
-  rowsWith(["membership"])(`
-    11d.39 [rules 24, 28] a leader accepts commands during every phase of a change, even one that removes it
-      leads 4, voters n1 n2 n3 | changeMembership n2 n3 n4 | takes proposals
-                               | until 1 configurations    | takes proposals
-                               | until 2 configurations    | takes proposals
-  `)
+    const start = newLeader({
+      chapters: ["membership", "snapshots"],
+      voters: ["n1", "n2"],
+      oldVoters: ["n1", "n2", "n3"],
+      log: compacted({ index: 4, term: 2 }),
+    })
+    startingAs(start, (n1) => {
+      n1.handle(successFrom("n2", { matchIndex: "last" }))
+      n1.handle(successFrom("n2", { matchIndex: "last" }))
+      n1.assertState({ voters: ["n1", "n2"], oldVoters: [] })
+    })
+  })
 
-  rowsWith(["membership", "prevote"])(`
-    11d.40 [rule 28] a waiting change is also declined if the leader steps down in its own term
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then 2x timeout | follower, declined
-  `)
+  test(
+    "11d.39",
+    "a leader accepts commands during every phase of a change, even one that removes it",
+    { rules: [24, 28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n2", "n3", "n4"]))
+        n1.assertAcceptsProposals()
 
-  rowsWith(["membership"])(`
-    11d.41 [rules 21, 26] a configuration that was removed from the log does not hold up the next change
-      leads 3 | 3x propose then changeMembership n1 n2 then lose           | configurations 1
-              | n2 elect then 3x n2 heartbeat then elect then 3x heartbeat | configurations 0, leader, commitIndex 4
-              | changeMembership n1 n3                                     | not declined
-    11d.49 [rule 29] a new server starts no election while it catches up, even if it has other servers' uncommitted changes
-      configured 4, voters n1 n2, oldVoters n2 n3 | n4 timeout | n4 follower, no RequestVote
-    11d.50 [rule 29] a server that is being added starts elections before its configuration is committed
-      configured 4, voters n4, oldVoters n1 n2 n3 | n4 timeout | n4 candidate, RequestVote to n1 n2 n3
-    11d.51 [rule 29] a server that is not a voter still votes and accepts entries, even from a server that it does not know
-      voters none or voters n2 n3 | RequestVote, from n4, term 6             | voteGranted
-                                  | AppendEntries, from n4, entries 6        | success 1, leader n4
-      voters n1                   | RequestVote, from n4, term 6             | voteGranted
-  `)
+        deliverUntil(n1, { configurationsInLog: 1 })
+        n1.assertAcceptsProposals()
 
-  rowsWith(["membership", "snapshots"])(`
-    11d.52 [rules 21, 28, 29] if no configuration is left in the log, the snapshot's is in effect
-      n1 | InstallSnapshot 7/4, voters n2 n4, oldVoters n1 n2 | voters n2 n4, oldVoters n1 n2
-         | InstallSnapshot 9/4, voters n2 n4                  | voters n2 n4, oldVoters none
-         | timeout                                            | follower, no RequestVote
-      configured 3, voters n1 n2 n4, oldVoters n1 n2 n3
-        | InstallSnapshot 2/2, term 2, voters n1 n5 or InstallSnapshot 9/2, term 2, voters n1 n5 | voters n1 n5, oldVoters none
-      leads 4 | changeMembership n1 n2 n3 then 4x heartbeat then compact | voters n1 n2 n3
-              | changeMembership n1 then lose                            | voters n1
-              | n2 elect then 3x n2 heartbeat                            | voters n1 n2 n3, oldVoters none
-  `)
+        deliverUntil(n1, { configurationsInLog: 2 })
+        n1.assertAcceptsProposals()
+      })
+    },
+  )
 
-  rowsWith(["membership"])(`
-    11d.53 [rule 30] a server that is leaving starts elections after a crash too, when it does not know what is committed
-      leads 4, voters n1 n2 n3
-        | changeMembership n1 n2 n3 n4 then 6x heartbeat then n4 elect then 3x n4 heartbeat | n4 leader
-        | n4 changeMembership n1 n2 n3 then n4 until 4 configurations then lose | n4 voters n1 n2 n3, n4 oldVoters none
-        | n4 restart then n4 timeout                                            | n4 candidate
-  `)
+  test("11d.40", "a waiting change is also declined if the leader steps down in its own term", { rules: [28] }, () => {
+    const start = leaderOfCluster({ chapters: ["membership", "prevote"], servers: 4, voters: ["n1", "n2", "n3"] })
+    startingAs(start, (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      n1.timeOut({ times: 2 })
+      n1.assertState({ role: "follower" })
+      n1.assertDeclined()
+    })
+  })
 
-  rowsWith(["membership", "prevote"])(`
-    11d.55 [rule 29] a server that is not a voter still answers a PreVote
-      voters none, leaderSilent or voters n2 n3, leaderSilent | PreVote, from n4 | would vote
-  `)
+  test(
+    "11d.41",
+    "a configuration that was removed from the log does not hold up the next change",
+    { rules: [21, 26] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2, network }) => {
+        n1.handle(proposal, { times: 3 })
+        n1.handle(changeMembershipTo(["n1", "n2"]))
+        network.loseAll()
+        assertConfigurationsInLog(n1, { count: 1 })
+
+        n2.winElection()
+        n2.heartbeatAndSettle({ times: 3 })
+        n1.winElection()
+        n1.heartbeatAndSettle({ times: 3 })
+        assertConfigurationsInLog(n1, { count: 0 })
+        n1.assertState({ role: "leader", commitIndex: 4 })
+
+        n1.handle(changeMembershipTo(["n1", "n3"]))
+        n1.assertNotDeclined()
+      })
+    },
+  )
+
+  test(
+    "11d.49",
+    "a new server starts no election while it catches up, even if it has other servers' uncommitted changes",
+    { rules: [29] },
+    () => {
+      const start = followerDuringChange({ chapters, servers: 4, voters: ["n1", "n2"], oldVoters: ["n2", "n3"] })
+      startingAs(start, (n1, { n4 }) => {
+        n4.timeOut()
+        n4.assertState({ role: "follower" })
+        n4.assertNotSent("RequestVote")
+      })
+    },
+  )
+
+  test(
+    "11d.50",
+    "a server that is being added starts elections before its configuration is committed",
+    { rules: [29] },
+    () => {
+      const start = followerDuringChange({ chapters, servers: 4, voters: ["n4"], oldVoters: ["n1", "n2", "n3"] })
+      startingAs(start, (n1, { n4 }) => {
+        n4.timeOut()
+        n4.assertState({ role: "candidate" })
+        n4.assertSent("RequestVote", { to: ["n1", "n2", "n3"] })
+      })
+    },
+  )
+
+  test(
+    "11d.51",
+    "a server that is not a voter still votes and accepts entries, even from a server that it does not know",
+    { rules: [29] },
+    () => {
+      for (const voters of [[], ["n2", "n3"]]) {
+        startingAs(follower({ chapters, voters, currentTerm: 5 }), (n1) => {
+          n1.handle(requestVoteFrom("n4", { term: 6 }))
+          n1.assertReply({ voteGranted: true })
+
+          n1.handle(appendEntriesFrom("n4", { entries: entries({ firstIndex: 1, terms: [6] }) }))
+          n1.assertReply({ success: true, matchIndex: 1 })
+          n1.assertState({ leader: "n4" })
+        })
+      }
+
+      startingAs(follower({ chapters, voters: ["n1"], currentTerm: 5 }), (n1) => {
+        n1.handle(requestVoteFrom("n4", { term: 6 }))
+        n1.assertReply({ voteGranted: true })
+      })
+    },
+  )
+
+  test("11d.52", "if no configuration is left in the log, the snapshot's is in effect", { rules: [21, 28, 29] }, () => {
+    startingAs(follower({ chapters: ["membership", "snapshots"] }), (n1) => {
+      n1.handle(
+        installSnapshotFrom("n2", {
+          lastIncludedIndex: 7,
+          lastIncludedTerm: 4,
+          configuration: { voters: ["n2", "n4"], oldVoters: ["n1", "n2"] },
+        }),
+      )
+      n1.assertState({ voters: ["n2", "n4"], oldVoters: ["n1", "n2"] })
+
+      n1.handle(
+        installSnapshotFrom("n2", {
+          lastIncludedIndex: 9,
+          lastIncludedTerm: 4,
+          configuration: { voters: ["n2", "n4"], oldVoters: [] },
+        }),
+      )
+      n1.assertState({ voters: ["n2", "n4"], oldVoters: [] })
+
+      n1.timeOut()
+      n1.assertState({ role: "follower" })
+      n1.assertNotSent("RequestVote")
+    })
+
+    for (const lastIncludedIndex of [2, 9]) {
+      const start = followerDuringChange({
+        chapters: ["membership", "snapshots"],
+        servers: 3,
+        voters: ["n1", "n2", "n4"],
+        oldVoters: ["n1", "n2", "n3"],
+      })
+      startingAs(start, (n1) => {
+        n1.handle(
+          installSnapshotFrom("n2", {
+            term: 2,
+            lastIncludedIndex,
+            lastIncludedTerm: 2,
+            configuration: { voters: ["n1", "n5"], oldVoters: [] },
+          }),
+        )
+        n1.assertState({ voters: ["n1", "n5"], oldVoters: [] })
+      })
+    }
+
+    startingAs(leaderOfCluster({ chapters: ["membership", "snapshots"], servers: 4 }), (n1, { n2, network }) => {
+      n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+      n1.heartbeatAndSettle({ times: 4 })
+      n1.compact()
+      n1.assertState({ voters: ["n1", "n2", "n3"] })
+
+      n1.handle(changeMembershipTo(["n1"]))
+      network.loseAll()
+      n1.assertState({ voters: ["n1"] })
+
+      n2.winElection()
+      n2.heartbeatAndSettle({ times: 3 })
+      n1.assertState({ voters: ["n1", "n2", "n3"], oldVoters: [] })
+    })
+  })
+
+  test(
+    "11d.53",
+    "a server that is leaving starts elections after a crash too, when it does not know what is committed",
+    { rules: [30] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1, { n4, network }) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.heartbeatAndSettle({ times: 6 })
+        n4.winElection()
+        n4.heartbeatAndSettle({ times: 3 })
+        n4.assertState({ role: "leader" })
+
+        n4.handle(changeMembershipTo(["n1", "n2", "n3"]))
+        deliverUntil(n4, { configurationsInLog: 4 })
+        network.loseAll()
+        n4.assertState({ voters: ["n1", "n2", "n3"], oldVoters: [] })
+
+        n4.restart()
+        n4.timeOut()
+        n4.assertState({ role: "candidate" })
+      })
+    },
+  )
+
+  test("11d.55", "a server that is not a voter still answers a PreVote", { rules: [29] }, () => {
+    for (const voters of [[], ["n2", "n3"]]) {
+      startingAs(followerOfSilentLeader({ chapters: ["membership", "prevote"], voters }), (n1) => {
+        n1.handle(preVoteFrom("n4"))
+        assertPreVoteGranted(n1)
+      })
+    }
+  })
 
   test(
     "11d.57",

@@ -2,28 +2,56 @@
  * Tests elections while the membership changes (chapter 4). `../support/membership/rules.ts` also checks
  * every step.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertEqual } from "#suite"
+import { appendEntriesFrom } from "../../support/inputs.ts"
 import { appendEntries, leader } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { rowsWith } from "../support/rows/rows.ts"
-import { clusterFromText } from "../support/clusters/initial-states.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { follower, followerDuringChange, leaderOfCluster } from "../support/driver/starts.ts"
+import { timeoutNowFrom } from "../support/inputs.ts"
+
+const chapters = ["membership"] as const
 
 group("11d", "Starting an election", () => {
-  rowsWith(["membership"])(`
-    11d.44 [rule 29] a server that is not a voter never starts an election
-      leads 4, voters n1 n2 n3 | n4 timeout | n4 follower, n4 currentTerm 0, no RequestVote
-    11d.45 [rule 29] a server that knows that its removal is committed does not start an election
-      configured 3, voters n1 n2
-        | elect then 2x heartbeat then n3 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n3 commitIndex 2
-        | lose then n3 timeout | n3 follower, no RequestVote
-  `)
+  test("11d.44", "a server that is not a voter never starts an election", { rules: [29] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1, { n4 }) => {
+      n4.timeOut()
+      n4.assertState({ role: "follower", currentTerm: 0 })
+      n4.assertNotSent("RequestVote")
+    })
+  })
+
+  test(
+    "11d.45",
+    "a server that knows that its removal is committed does not start an election",
+    { rules: [29] },
+    () => {
+      startingAs(followerDuringChange({ chapters, servers: 3, voters: ["n1", "n2"] }), (n1, { n3, network }) => {
+        n1.winElection()
+        n1.heartbeatAndSettle({ times: 2 })
+        n3.handle(appendEntriesFrom("n1", { prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 2 }))
+        n3.assertState({ commitIndex: 2 })
+
+        network.loseAll()
+        n3.timeOut()
+        n3.assertState({ role: "follower" })
+        n3.assertNotSent("RequestVote")
+      })
+    },
+  )
 
   test("11d.46", "a voter being removed can start elections until the change is committed", { rules: [30] }, () => {
     // An entry makes n1 the only voter. n2 and n3 receive that entry but n1 does not, and the server that sent it is
     // gone.
-    const cluster = clusterFromText(["membership"], "configured 3, voters n1, oldVoters n1 n2 n3")
+    const cluster = followerDuringChange({
+      chapters,
+      servers: 3,
+      voters: ["n1"],
+      oldVoters: ["n1", "n2", "n3"],
+    }).build()
     const { base, entries } = cluster.node("n1").log
     const last = { term: 1, command: { type: "configuration", voters: ["n1"], oldVoters: [] } }
     const gone = leader("n4", { log: { base, entries: [...entries, last] } })
@@ -49,20 +77,63 @@ group("11d", "Starting an election", () => {
     cluster.elect("n1")
   })
 
-  rowsWith(["membership"])(`
-    11d.47 [rule 29] a server in the old list remains a voter as long as the joint configuration is in effect
-      configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
-        | timeout then deliverExcept AppendEntries               | leader
-        | n2 AppendEntries, from n1, prevLog 2/1, leaderCommit 2 | n2 commitIndex 2
-        | lose then n2 timeout                                   | n2 candidate
-  `)
+  test(
+    "11d.47",
+    "a server in the old list remains a voter as long as the joint configuration is in effect",
+    { rules: [29] },
+    () => {
+      const start = followerDuringChange({
+        chapters,
+        servers: 6,
+        voters: ["n4", "n5", "n6"],
+        oldVoters: ["n1", "n2", "n3"],
+      })
+      startingAs(start, (n1, { n2, network }) => {
+        n1.timeOut()
+        network.deliverAllExcept({ type: "AppendEntries" })
+        n1.assertState({ role: "leader" })
 
-  rowsWith(["membership", "transfer"])(`
-    11d.48 [rule 29] a non-voter does not start an election even after TimeoutNow
-      leads 4, voters n1 n2 n3 | n4 TimeoutNow, from n1, term 1 | n4 follower, no RequestVote
-      voters none | TimeoutNow                     | follower, no RequestVote
-    11d.54 [rules 29, 30] a server that is joining or leaving starts an election after TimeoutNow
-      configured 3, voters n2 n3 or configured 3, voters n2 n3, oldVoters n1 n2 or configured 3, oldVoters n2 n3
-        | TimeoutNow | candidate
-  `)
+        n2.handle(appendEntriesFrom("n1", { prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 2 }))
+        n2.assertState({ commitIndex: 2 })
+
+        network.loseAll()
+        n2.timeOut()
+        n2.assertState({ role: "candidate" })
+      })
+    },
+  )
+
+  test("11d.48", "a non-voter does not start an election even after TimeoutNow", { rules: [29] }, () => {
+    const start = leaderOfCluster({ chapters: ["membership", "transfer"], servers: 4, voters: ["n1", "n2", "n3"] })
+    startingAs(start, (n1, { n4 }) => {
+      n4.handle(timeoutNowFrom("n1", { term: 1 }))
+      n4.assertState({ role: "follower" })
+      n4.assertNotSent("RequestVote")
+    })
+
+    startingAs(follower({ chapters: ["membership", "transfer"], voters: [] }), (n1) => {
+      n1.handle(timeoutNowFrom("n2"))
+      n1.assertState({ role: "follower" })
+      n1.assertNotSent("RequestVote")
+    })
+  })
+
+  test("11d.54", "a server that is joining or leaving starts an election after TimeoutNow", { rules: [29, 30] }, () => {
+    const starts = [
+      followerDuringChange({ chapters: ["membership", "transfer"], servers: 3, voters: ["n2", "n3"] }),
+      followerDuringChange({
+        chapters: ["membership", "transfer"],
+        servers: 3,
+        voters: ["n2", "n3"],
+        oldVoters: ["n1", "n2"],
+      }),
+      followerDuringChange({ chapters: ["membership", "transfer"], servers: 3, oldVoters: ["n2", "n3"] }),
+    ]
+    for (const start of starts) {
+      startingAs(start, (n1) => {
+        n1.handle(timeoutNowFrom("n2"))
+        n1.assertState({ role: "candidate" })
+      })
+    }
+  })
 })

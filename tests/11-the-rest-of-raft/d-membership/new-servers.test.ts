@@ -2,53 +2,171 @@
  * Tests how new servers join a cluster (chapter 4). `../support/membership/rules.ts` also checks
  * every step.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, rethrow, assertEqual } from "#suite"
+import { refusalFrom, successFrom } from "../../support/inputs.ts"
 import { servers } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
 import { FullCluster } from "../support/clusters/full-cluster.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { leaderOfCluster } from "../support/driver/starts.ts"
+import { changeMembershipTo, proposal } from "../support/inputs.ts"
+import { assertConfigurationsInLog } from "../support/membership/configuration-entries.ts"
 import { stepWith } from "../support/project.ts"
-import { rowsWith } from "../support/rows/rows.ts"
+
+const chapters = ["membership"] as const
 
 group("11d", "New servers", () => {
-  rowsWith(["membership"])(`
-    11d.19 [rule 28] a new server receives the log first; the change is appended only once that server has caught up
-      leads 5, voters n1 n2 n3
-        | 5x propose then 7x heartbeat                                         | commitIndex 7
-        | partition n5 then changeMembership n1 n2 n3 n4 n5 then 10x heartbeat | configurations 0, n4 lastIndex 7
-        | heal then 13x heartbeat                                              | configurations 2, voters n1 n2 n3 n4 n5
-    11d.20 [rule 28] a new server that has replied but is missing entries does not count as caught up
-      leads 4, voters n1 n2 n3
-        | 5x propose then 3x heartbeat then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
-    11d.21 [rule 28] servers that are catching up do not count towards a majority
-      leads 5, voters n1 n2 n3
-        | partition n2 n3 n5 then changeMembership n1 n2 n3 n4 n5 then 4x heartbeat | n4 lastIndex 2
-        | propose then heartbeat                                                    | commitIndex 2, n4 lastIndex 3
-    11d.22 [rule 28] if a new server never starts, the change that adds it can be replaced by another
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n9 then 3x heartbeat | not declined
-                               | changeMembership n1 n2 n3 n4 | declined
-                               | 6x heartbeat                 | voters n1 n2 n3 n4, oldVoters none, peers n2 n3 n4
-      leads 3, voters n1 n2 | changeMembership n1 n2 n9 then 3x heartbeat | not declined
-                            | changeMembership n1 n2 n3                   | declined
-                            | 6x heartbeat                                | voters n1 n2 n3, oldVoters none, peers n2 n3
-      leads 2, voters n1 | changeMembership n1 n9 then 3x heartbeat | not declined
-                         | changeMembership n1 n2                   | declined
-                         | 6x heartbeat                             | voters n1 n2, oldVoters none, peers n2
-    11d.23 [rules 25, 28] if the leader steps down while new servers catch up, the change is declined and never appended
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4      | not declined
-                               | success false, term 7             | declined
-                               | lose then elect then 3x heartbeat | configurations 0, peers n2 n3
-    11d.24 [rule 28] a change does not wait for an old voter that does not respond
-      leads 4, voters n1 n2 n3
-        | partition n3 then propose then settle then changeMembership n1 n2 n3 n4 then 6x heartbeat | n4 voters n1 n2 n3 n4
-    11d.26 [rule 28] a change waits for every new server, regardless of its position in the list
-      leads 6, voters n1 n2 n3
-        | partition n4 or partition n5 or partition n6         |
-        | changeMembership n4 n5 n6 n1 n2 n3 then 4x heartbeat | configurations 0
-    11d.27 [rules 25, 28] when a server is added, the leader keeps what it knows about the others
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 | matchIndex n2=2 n3=2 n4=0
-  `)
+  test(
+    "11d.19",
+    "a new server receives the log first; the change is appended only once that server has caught up",
+    { rules: [28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1, { n4, network }) => {
+        n1.handle(proposal, { times: 5 })
+        n1.heartbeatAndSettle({ times: 7 })
+        n1.assertState({ commitIndex: 7 })
+
+        network.partition("n5")
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4", "n5"]))
+        n1.heartbeatAndSettle({ times: 10 })
+        assertConfigurationsInLog(n1, { count: 0 })
+        n4.assertLastIndex(7)
+
+        network.heal()
+        n1.heartbeatAndSettle({ times: 13 })
+        assertConfigurationsInLog(n1, { count: 2 })
+        n1.assertState({ voters: ["n1", "n2", "n3", "n4", "n5"] })
+      })
+    },
+  )
+
+  test(
+    "11d.20",
+    "a new server that has replied but is missing entries does not count as caught up",
+    { rules: [28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(proposal, { times: 5 })
+        n1.heartbeatAndSettle({ times: 3 })
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.handle(successFrom("n4", { matchIndex: 2 }))
+        assertConfigurationsInLog(n1, { count: 0 })
+      })
+    },
+  )
+
+  test("11d.21", "servers that are catching up do not count towards a majority", { rules: [28] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1, { n4, network }) => {
+      network.partition("n2", "n3", "n5")
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4", "n5"]))
+      n1.heartbeatAndSettle({ times: 4 })
+      n4.assertLastIndex(2)
+
+      n1.handle(proposal)
+      n1.heartbeatAndSettle()
+      n1.assertState({ commitIndex: 2 })
+      n4.assertLastIndex(3)
+    })
+  })
+
+  test(
+    "11d.22",
+    "if a new server never starts, the change that adds it can be replaced by another",
+    { rules: [28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n9"]))
+        n1.heartbeatAndSettle({ times: 3 })
+        n1.assertNotDeclined()
+
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.assertDeclined()
+
+        n1.heartbeatAndSettle({ times: 6 })
+        n1.assertState({ voters: ["n1", "n2", "n3", "n4"], oldVoters: [] })
+        n1.assertPeers(["n2", "n3", "n4"])
+      })
+
+      startingAs(leaderOfCluster({ chapters, servers: 3, voters: ["n1", "n2"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n9"]))
+        n1.heartbeatAndSettle({ times: 3 })
+        n1.assertNotDeclined()
+
+        n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+        n1.assertDeclined()
+
+        n1.heartbeatAndSettle({ times: 6 })
+        n1.assertState({ voters: ["n1", "n2", "n3"], oldVoters: [] })
+        n1.assertPeers(["n2", "n3"])
+      })
+
+      startingAs(leaderOfCluster({ chapters, servers: 2, voters: ["n1"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n9"]))
+        n1.heartbeatAndSettle({ times: 3 })
+        n1.assertNotDeclined()
+
+        n1.handle(changeMembershipTo(["n1", "n2"]))
+        n1.assertDeclined()
+
+        n1.heartbeatAndSettle({ times: 6 })
+        n1.assertState({ voters: ["n1", "n2"], oldVoters: [] })
+        n1.assertPeers(["n2"])
+      })
+    },
+  )
+
+  test(
+    "11d.23",
+    "if the leader steps down while new servers catch up, the change is declined and never appended",
+    { rules: [25, 28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1, { network }) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.assertNotDeclined()
+
+        n1.handle(refusalFrom("n2", { term: 7 }))
+        n1.assertDeclined()
+
+        network.loseAll()
+        n1.winElection()
+        n1.heartbeatAndSettle({ times: 3 })
+        assertConfigurationsInLog(n1, { count: 0 })
+        n1.assertPeers(["n2", "n3"])
+      })
+    },
+  )
+
+  test("11d.24", "a change does not wait for an old voter that does not respond", { rules: [28] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1, { n4, network }) => {
+      network.partition("n3")
+      n1.handle(proposal)
+      network.settle()
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      n1.heartbeatAndSettle({ times: 6 })
+      n4.assertState({ voters: ["n1", "n2", "n3", "n4"] })
+    })
+  })
+
+  test("11d.26", "a change waits for every new server, regardless of its position in the list", { rules: [28] }, () => {
+    for (const cutOff of ["n4", "n5", "n6"]) {
+      startingAs(leaderOfCluster({ chapters, servers: 6, voters: ["n1", "n2", "n3"] }), (n1, { network }) => {
+        network.partition(cutOff)
+        n1.handle(changeMembershipTo(["n4", "n5", "n6", "n1", "n2", "n3"]))
+        n1.heartbeatAndSettle({ times: 4 })
+        assertConfigurationsInLog(n1, { count: 0 })
+      })
+    }
+  })
+
+  test("11d.27", "when a server is added, the leader keeps what it knows about the others", { rules: [25, 28] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      n1.assertState({ matchIndex: { n2: 2, n3: 2, n4: 0 } })
+    })
+  })
 
   test(
     "11d.28",
@@ -80,15 +198,55 @@ group("11d", "New servers", () => {
     },
   )
 
-  rowsWith(["membership"])(`
-    11d.29 [rule 28] a new server needs the uncommitted entries too before it counts as caught up
-      leads 4, voters n1 n2 n3 | 5x propose then changeMembership n1 n2 n3 n4 then success 2, from n4 | configurations 0
-    11d.30 [rule 28] if a change is replaced, the servers added by the new change must catch up with the current log
-      leads 5, voters n1 n2 n3 | changeMembership n1 n2 n3 n5 then 20x propose         | configurations 0
-                               | changeMembership n1 n2 n3 n4 then success 10, from n4 | configurations 0
-    11d.31 [rules 25, 28] a removed server that has since lost its log receives the whole log when it is added back
-      leads 3 | changeMembership n1 n2 then 6x heartbeat | configurations 2, peers n2
-              | changeMembership n1 n2 n3                | configurations 2, peers n2 n3
-              | n3 has 0                                 | leader
-  `)
+  test(
+    "11d.29",
+    "a new server needs the uncommitted entries too before it counts as caught up",
+    { rules: [28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(proposal, { times: 5 })
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.handle(successFrom("n4", { matchIndex: 2 }))
+        assertConfigurationsInLog(n1, { count: 0 })
+      })
+    },
+  )
+
+  test(
+    "11d.30",
+    "if a change is replaced, the servers added by the new change must catch up with the current log",
+    { rules: [28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n5"]))
+        n1.handle(proposal, { times: 20 })
+        assertConfigurationsInLog(n1, { count: 0 })
+
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        n1.handle(successFrom("n4", { matchIndex: 10 }))
+        assertConfigurationsInLog(n1, { count: 0 })
+      })
+    },
+  )
+
+  test(
+    "11d.31",
+    "a removed server that has since lost its log receives the whole log when it is added back",
+    { rules: [25, 28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n2"]))
+        n1.heartbeatAndSettle({ times: 6 })
+        assertConfigurationsInLog(n1, { count: 2 })
+        n1.assertPeers(["n2"])
+
+        n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+        assertConfigurationsInLog(n1, { count: 2 })
+        n1.assertPeers(["n2", "n3"])
+
+        n1.handleRepliesFrom("n3", { hasLogUpTo: 0 })
+        n1.assertState({ role: "leader" })
+      })
+    },
+  )
 })

@@ -2,40 +2,122 @@
  * Tests when a leader starts a membership change (chapter 4). `../support/membership/rules.ts` also checks
  * every step.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertEqual } from "#suite"
-import { project } from "../support/project.ts"
-import { rowsWith } from "../support/rows/rows.ts"
+import { heartbeatTimeout, successFrom } from "../../support/inputs.ts"
 import { clusterWithLeader } from "../support/clusters/initial-states.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { follower, leaderOfCluster } from "../support/driver/starts.ts"
+import { changeMembershipTo, proposal } from "../support/inputs.ts"
+import { assertConfigurationsInLog, deliverUntil } from "../support/membership/configuration-entries.ts"
+import { project } from "../support/project.ts"
+
+const chapters = ["membership"] as const
 
 group("11d", "Starting a change", () => {
-  rowsWith(["membership"])(`
-    11d.12 [rule 26] only a leader can start a change
-      leads 3 | n2 changeMembership n1 n2 | declined, n2 lastIndex 2
-      n1      | changeMembership n1 n2    | declined, lastIndex 0
-    11d.13 [rule 26] no change starts before an entry from the leader's own term is committed
-      leads 3 | n2 timeout then deliverExcept AppendEntries                | n2 leader
-              | n2 changeMembership n1 n2                                  | declined, n2 configurations 0
-              | settle then 3x n2 heartbeat then n2 changeMembership n1 n2 | not declined, n2 configurations 1
-    11d.14 [rule 26] only one change can be in progress at a time
-      leads 4 | changeMembership n1 n2 n3                            | not declined, configurations 1
-              | changeMembership n1 n2                               | declined, configurations 1
-              | settle then 4x heartbeat then changeMembership n1 n2 | not declined, configurations 3
-    11d.15 [rule 26] no change starts until the previous change's final configuration is committed
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n3 n4 then until 2 configurations | configurations 2
-                               | changeMembership n1 n2 n3                                | declined, configurations 2
-    11d.16 [rule 26] a change is declined if the list of voters is empty or contains a duplicate
-      leads 3 | changeMembership none or changeMembership n1 n2 n2 or changeMembership n2 n1 n2 | declined, configurations 0
-    11d.17 [rules 25, 28] a leader sends messages only to voters and to servers about to become voters
-      leads 5, voters n1 n2 n3 | heartbeatTimeout                                | AppendEntries to n2 n3
-                               | changeMembership n1 n2 n4 then heartbeatTimeout | AppendEntries to n2 n3 n4
-                               | settle then 6x heartbeat                        |
-                               | heartbeatTimeout                                | AppendEntries to n2 n4
-  `)
+  test("11d.12", "only a leader can start a change", { rules: [26] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2 }) => {
+      n2.handle(changeMembershipTo(["n1", "n2"]))
+      n2.assertDeclined()
+      n2.assertLastIndex(2)
+    })
+
+    startingAs(follower({ chapters }), (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.assertDeclined()
+      n1.assertLastIndex(0)
+    })
+  })
+
+  test("11d.13", "no change starts before an entry from the leader's own term is committed", { rules: [26] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2, network }) => {
+      n2.timeOut()
+      network.deliverAllExcept({ type: "AppendEntries" })
+      n2.assertState({ role: "leader" })
+
+      n2.handle(changeMembershipTo(["n1", "n2"]))
+      n2.assertDeclined()
+      assertConfigurationsInLog(n2, { count: 0 })
+
+      network.settle()
+      n2.heartbeatAndSettle({ times: 3 })
+      n2.handle(changeMembershipTo(["n1", "n2"]))
+      n2.assertNotDeclined()
+      assertConfigurationsInLog(n2, { count: 1 })
+    })
+  })
+
+  test("11d.14", "only one change can be in progress at a time", { rules: [26] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 4 }), (n1, { network }) => {
+      n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+      n1.assertNotDeclined()
+      assertConfigurationsInLog(n1, { count: 1 })
+
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.assertDeclined()
+      assertConfigurationsInLog(n1, { count: 1 })
+
+      network.settle()
+      n1.heartbeatAndSettle({ times: 4 })
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.assertNotDeclined()
+      assertConfigurationsInLog(n1, { count: 3 })
+    })
+  })
+
+  test(
+    "11d.15",
+    "no change starts until the previous change's final configuration is committed",
+    { rules: [26] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+        deliverUntil(n1, { configurationsInLog: 2 })
+        assertConfigurationsInLog(n1, { count: 2 })
+
+        n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+        n1.assertDeclined()
+        assertConfigurationsInLog(n1, { count: 2 })
+      })
+    },
+  )
+
+  test("11d.16", "a change is declined if the list of voters is empty or contains a duplicate", { rules: [26] }, () => {
+    for (const voters of [[], ["n1", "n2", "n2"], ["n2", "n1", "n2"]]) {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+        n1.handle(changeMembershipTo(voters))
+        n1.assertDeclined()
+        assertConfigurationsInLog(n1, { count: 0 })
+      })
+    }
+  })
+
+  test(
+    "11d.17",
+    "a leader sends messages only to voters and to servers about to become voters",
+    { rules: [25, 28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1, { network }) => {
+        n1.handle(heartbeatTimeout)
+        n1.assertSent("AppendEntries", { to: ["n2", "n3"] })
+
+        n1.handle(changeMembershipTo(["n1", "n2", "n4"]))
+        n1.handle(heartbeatTimeout)
+        n1.assertSent("AppendEntries", { to: ["n2", "n3", "n4"] })
+
+        network.settle()
+        n1.heartbeatAndSettle({ times: 6 })
+
+        n1.handle(heartbeatTimeout)
+        n1.assertSent("AppendEntries", { to: ["n2", "n4"] })
+      })
+    },
+  )
 
   test("11d.18", "a leader starts its term with a no-op entry", { rules: [27] }, () => {
-    const cluster = clusterWithLeader(["membership"])
+    const cluster = clusterWithLeader(chapters)
     cluster.elect("n2")
     cluster.timeout("n2")
 
@@ -50,10 +132,23 @@ group("11d", "Starting a change", () => {
     assertEqual(project.chapters.includes("membership"), true, "whether `chapters` includes membership")
   })
 
-  rowsWith(["membership"])(`
-    11d.32 [rules 23, 26] a change does not wait for entries that clients wrote in the meantime
-      leads 3 | propose then changeMembership n1 n2   | not declined, configurations 1
-      leads 3 | changeMembership n1 n2 then propose   | configurations 1
-              | success 3, from n2 n3                 | configurations 2
-  `)
+  test("11d.32", "a change does not wait for entries that clients wrote in the meantime", { rules: [23, 26] }, () => {
+    const start = leaderOfCluster({ chapters, servers: 3 })
+
+    startingAs(start, (n1) => {
+      n1.handle(proposal)
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.assertNotDeclined()
+      assertConfigurationsInLog(n1, { count: 1 })
+    })
+
+    startingAs(start, (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.handle(proposal)
+      assertConfigurationsInLog(n1, { count: 1 })
+
+      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 3 }))
+      assertConfigurationsInLog(n1, { count: 2 })
+    })
+  })
 })

@@ -2,48 +2,189 @@
  * Tests joint consensus, which needs two majorities (chapter 4). `../support/membership/rules.ts` also checks
  * every step.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { group, forSeeds, test } from "#suite"
-import { rowsWith } from "../support/rows/rows.ts"
+import { heartbeatTimeout, voteFrom } from "../../support/inputs.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { follower, followerDuringChange, leaderOfCluster } from "../support/driver/starts.ts"
+import { changeMembershipTo, proposal } from "../support/inputs.ts"
+import { deliverUntil } from "../support/membership/configuration-entries.ts"
+
+const chapters = ["membership"] as const
 
 group("11d", "Two majorities", () => {
-  rowsWith(["membership"])(`
-    11d.4 [rule 22] in a joint configuration, winning only one of the two majorities is not enough
-      configured 6, voters n4 n5 n6, oldVoters n1 n2 n3 | timeout then voteGranted, from n2 n3    | candidate
-      "                                                 | timeout then voteGranted, from n2 n3 n4 | candidate
-      "                                                 | timeout then voteGranted, from n4 n5 n6 | candidate
-      "                                                 | timeout then voteGranted, from n2 n4 n5 | leader
-    11d.5 [rules 22, 23] in a joint configuration, one majority is not enough to commit an entry
-      configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
-        | timeout then deliverExcept AppendEntries         | leader
-        | 4x: deliverExcept n4 n5 n6 then heartbeatTimeout | commitIndex 0
-      configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
-        | timeout then deliverExcept AppendEntries      | leader
-        | 4x: deliverExcept n2 n3 then heartbeatTimeout | commitIndex 0
-      configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
-        | timeout then deliverExcept AppendEntries      | leader
-        | 4x: deliverExcept n3 n6 then heartbeatTimeout | voters n4 n5 n6, oldVoters none
-    11d.6 [rule 23] a new leader finishes a change it finds in its log
-      configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
-        | n2 timeout then settle then 6x n2 heartbeat | n4 voters n4 n5 n6, n5 voters n4 n5 n6, n6 voters n4 n5 n6
-        |                                             | n4 oldVoters none, n5 oldVoters none, n6 oldVoters none
-    11d.7 [rule 23] a new leader does not finish a change before the joint configuration is committed
-      configured 6, voters n4 n5 n6, oldVoters n1 n2 n3
-        | timeout then deliverExcept AppendEntries then heartbeatTimeout then deliverExcept n4 n5 n6 | leader, oldVoters n1 n2 n3
-    11d.8 [rule 24] a leader being removed keeps leading until its removal is committed, then steps down
-      leads 3 | changeMembership n2 n3 then until 2 configurations then lose | lastIndex 4
-              | 5x: heartbeatTimeout then deliverExcept n3 then lose | leader, commitIndex 3
-              | 4x heartbeat                                         | follower, commitIndex 4, redirects elsewhere
-              | n2 elect then n2 propose then 3x n2 heartbeat        | n3 commitIndex 6
-    11d.9 [rule 22] a vote from a non-voting server does not count
-      n1 | timeout then voteGranted, from n4 n5 | candidate
-         | voteGranted                          | leader, AppendEntries to n2 n3
-    11d.25 [rules 20, 22, 28] the joint configuration itself needs both majorities, even when a single-server cluster grows
-      leads 3, voters n1 | changeMembership n1 n2 n3 then until 1 configurations | oldVoters n1, commitIndex 2
-                         | settle then 4x heartbeat                              | n3 voters n1 n2 n3, n3 oldVoters none
-  `)
+  test(
+    "11d.4",
+    "in a joint configuration, winning only one of the two majorities is not enough",
+    { rules: [22] },
+    () => {
+      const start = followerDuringChange({
+        chapters,
+        servers: 6,
+        voters: ["n4", "n5", "n6"],
+        oldVoters: ["n1", "n2", "n3"],
+      })
+
+      for (const senders of [
+        ["n2", "n3"],
+        ["n2", "n3", "n4"],
+        ["n4", "n5", "n6"],
+      ]) {
+        startingAs(start, (n1) => {
+          n1.timeOut()
+          for (const id of senders) n1.handle(voteFrom(id, { voteGranted: true }))
+          n1.assertState({ role: "candidate" })
+        })
+      }
+
+      startingAs(start, (n1) => {
+        n1.timeOut()
+        for (const id of ["n2", "n4", "n5"]) n1.handle(voteFrom(id, { voteGranted: true }))
+        n1.assertState({ role: "leader" })
+      })
+    },
+  )
+
+  test("11d.5", "in a joint configuration, one majority is not enough to commit an entry", { rules: [22, 23] }, () => {
+    const start = followerDuringChange({
+      chapters,
+      servers: 6,
+      voters: ["n4", "n5", "n6"],
+      oldVoters: ["n1", "n2", "n3"],
+    })
+
+    for (const to of [
+      ["n4", "n5", "n6"],
+      ["n2", "n3"],
+    ]) {
+      startingAs(start, (n1, { network }) => {
+        n1.timeOut()
+        network.deliverAllExcept({ type: "AppendEntries" })
+        n1.assertState({ role: "leader" })
+
+        for (let i = 0; i < 4; i++) {
+          network.deliverAllExcept({ to })
+          n1.handle(heartbeatTimeout)
+        }
+        n1.assertState({ commitIndex: 0 })
+      })
+    }
+
+    startingAs(start, (n1, { network }) => {
+      n1.timeOut()
+      network.deliverAllExcept({ type: "AppendEntries" })
+      n1.assertState({ role: "leader" })
+
+      for (let i = 0; i < 4; i++) {
+        network.deliverAllExcept({ to: ["n3", "n6"] })
+        n1.handle(heartbeatTimeout)
+      }
+      n1.assertState({ voters: ["n4", "n5", "n6"], oldVoters: [] })
+    })
+  })
+
+  test("11d.6", "a new leader finishes a change it finds in its log", { rules: [23] }, () => {
+    const start = followerDuringChange({
+      chapters,
+      servers: 6,
+      voters: ["n4", "n5", "n6"],
+      oldVoters: ["n1", "n2", "n3"],
+    })
+    startingAs(start, (n1, { n2, n4, n5, n6, network }) => {
+      n2.timeOut()
+      network.settle()
+      n2.heartbeatAndSettle({ times: 6 })
+      n4.assertState({ voters: ["n4", "n5", "n6"] })
+      n5.assertState({ voters: ["n4", "n5", "n6"] })
+      n6.assertState({ voters: ["n4", "n5", "n6"] })
+      n4.assertState({ oldVoters: [] })
+      n5.assertState({ oldVoters: [] })
+      n6.assertState({ oldVoters: [] })
+    })
+  })
+
+  test(
+    "11d.7",
+    "a new leader does not finish a change before the joint configuration is committed",
+    { rules: [23] },
+    () => {
+      const start = followerDuringChange({
+        chapters,
+        servers: 6,
+        voters: ["n4", "n5", "n6"],
+        oldVoters: ["n1", "n2", "n3"],
+      })
+      startingAs(start, (n1, { network }) => {
+        n1.timeOut()
+        network.deliverAllExcept({ type: "AppendEntries" })
+        n1.handle(heartbeatTimeout)
+        network.deliverAllExcept({ to: ["n4", "n5", "n6"] })
+        n1.assertState({ role: "leader", oldVoters: ["n1", "n2", "n3"] })
+      })
+    },
+  )
+
+  test(
+    "11d.8",
+    "a leader being removed keeps leading until its removal is committed, then steps down",
+    { rules: [24] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2, n3, network }) => {
+        n1.handle(changeMembershipTo(["n2", "n3"]))
+        deliverUntil(n1, { configurationsInLog: 2 })
+        network.loseAll()
+        n1.assertLastIndex(4)
+
+        for (let i = 0; i < 5; i++) {
+          n1.handle(heartbeatTimeout)
+          network.deliverAllExcept({ to: ["n3"] })
+          network.loseAll()
+        }
+        n1.assertState({ role: "leader", commitIndex: 3 })
+
+        n1.heartbeatAndSettle({ times: 4 })
+        n1.assertState({ role: "follower", commitIndex: 4 })
+        n1.assertRedirectsProposals()
+
+        n2.winElection()
+        n2.handle(proposal)
+        n2.heartbeatAndSettle({ times: 3 })
+        n3.assertState({ commitIndex: 6 })
+      })
+    },
+  )
+
+  test("11d.9", "a vote from a non-voting server does not count", { rules: [22] }, () => {
+    startingAs(follower({ chapters }), (n1) => {
+      n1.timeOut()
+      for (const id of ["n4", "n5"]) n1.handle(voteFrom(id, { voteGranted: true }))
+      n1.assertState({ role: "candidate" })
+
+      n1.handle(voteFrom("n2", { voteGranted: true }))
+      n1.assertState({ role: "leader" })
+      n1.assertSent("AppendEntries", { to: ["n2", "n3"] })
+    })
+  })
+
+  test(
+    "11d.25",
+    "the joint configuration itself needs both majorities, even when a single-server cluster grows",
+    { rules: [20, 22, 28] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3, voters: ["n1"] }), (n1, { n3, network }) => {
+        n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
+        deliverUntil(n1, { configurationsInLog: 1 })
+        n1.assertState({ oldVoters: ["n1"], commitIndex: 2 })
+
+        network.settle()
+        n1.heartbeatAndSettle({ times: 4 })
+        n3.assertState({ voters: ["n1", "n2", "n3"], oldVoters: [] })
+      })
+    },
+  )
 
   test(
     "11d.56",

@@ -1,55 +1,24 @@
 /**
  * Tests reads (chapter 5) in large numbers, and against the model in `model.ts`, with random and interleaved events.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertEqual } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { ReadsModel } from "../support/reads/model.ts"
-import { checkInterleavings } from "../support/random-walks/interleavings.ts"
-import { rowWith } from "../support/rows/rows.ts"
-import { clusterWithLeader } from "../support/clusters/initial-states.ts"
+import { heartbeatTimeout } from "../../support/inputs.ts"
 import type { FullCluster } from "../support/clusters/full-cluster.ts"
+import { clusterWithLeader } from "../support/clusters/initial-states.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { leaderOfCluster } from "../support/driver/starts.ts"
+import { confirmResponseFrom } from "../support/inputs.ts"
+import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { runRandomWalks, type InterferingChapter } from "../support/random-walks/walk.ts"
+import { assertReads, nthRound } from "../support/reads/assertions.ts"
+import { ReadsModel } from "../support/reads/model.ts"
 
 /** A lease, in milliseconds. It is not a whole number, because a real lease is the result of a division. */
 const fractionalLease = 62.5
-
-interface ModelOptions {
-  /** The number of random walks. Each is a sequence of random events on one server. */
-  readonly count: number
-  readonly lease?: number | null
-  /** Other chapters, whose events are mixed in and must make no difference. */
-  readonly interfering?: readonly InterferingChapter[]
-}
-
-function compareWithModel(chapters: readonly Chapter[], { count, lease = null, interfering = [] }: ModelOptions): void {
-  runRandomWalks({
-    chapters,
-    interfering,
-    lease,
-    count,
-    setUp: (walk) => {
-      const model = new ReadsModel(walk, lease)
-      return (random) => model.move(random)
-    },
-  })
-}
-
-function clusterWithWaitingReads(count: number): FullCluster {
-  const cluster = clusterWithLeader(["reads"])
-  for (let i = 0; i < count; i++) cluster.read("n1")
-  return cluster
-}
-
-function assertResults(
-  cluster: FullCluster,
-  { count, result }: { count: number; result: string },
-  cause: string,
-): void {
-  const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
-  assertEqual(results.length, count, `n1 leads and receives ${count} reads; then ${cause}: how many are ${result}`)
-}
 
 group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   test("11e.30", "more than a thousand reads can wait, and each gets its result", { rules: [36, 37] }, () => {
@@ -63,13 +32,34 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
   })
 
   test("11e.31", "a round may take many heartbeats, and a leader may need many rounds", { rules: [32, 34] }, () => {
-    const row = rowWith(["reads"])
-    row(`leads 3, voters n1 n2 n3 | read then 120x heartbeatTimeout then lose | readsWaiting 1
-      | heartbeatTimeout | Confirm to n2 n3 round #1 | ConfirmResponse | readsServed 1`)
+    startingAs(leaderOfCluster({ chapters: ["reads"], servers: 3, voters: ["n1", "n2", "n3"] }), (n1, { network }) => {
+      n1.read()
+      n1.handle(heartbeatTimeout, { times: 120 })
+      network.loseAll()
+      assertReads(n1, { waiting: [1] })
+
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("Confirm", { to: ["n2", "n3"], round: nthRound(n1, 1) })
+
+      n1.handle(confirmResponseFrom("n2"))
+      assertReads(n1, { served: [1] })
+    })
 
     // Late replies to rounds 45 and 1 must not confirm round 301. In a counter of one byte, 301 would equal 45.
-    row(`leads 3, voters n1 n2 n3 | 300x: lose then read then ConfirmResponse | readsServed 1 300
-      | lose then read then ConfirmResponse, round #45 then ConfirmResponse, round #1 | readsWaiting 301`)
+    startingAs(leaderOfCluster({ chapters: ["reads"], servers: 3, voters: ["n1", "n2", "n3"] }), (n1, { network }) => {
+      for (let i = 0; i < 300; i++) {
+        network.loseAll()
+        n1.read()
+        n1.handle(confirmResponseFrom("n2"))
+      }
+      assertReads(n1, { served: [1, 300] })
+
+      network.loseAll()
+      n1.read()
+      n1.handle(confirmResponseFrom("n2", { round: nthRound(n1, 45) }))
+      n1.handle(confirmResponseFrom("n2", { round: nthRound(n1, 1) }))
+      assertReads(n1, { waiting: [301] })
+    })
   })
 
   test(
@@ -110,3 +100,39 @@ group("11e", "Any number of reads, in any order", { timeFactor: 3 }, () => {
     compareWithModel(["reads", "membership", "prevote", "transfer"], { count: 30, lease: fractionalLease })
   })
 })
+
+interface ModelOptions {
+  /** The number of random walks. Each is a sequence of random events on one server. */
+  readonly count: number
+  readonly lease?: number | null
+  /** Other chapters, whose events are mixed in and must make no difference. */
+  readonly interfering?: readonly InterferingChapter[]
+}
+
+function compareWithModel(chapters: readonly Chapter[], { count, lease = null, interfering = [] }: ModelOptions): void {
+  runRandomWalks({
+    chapters,
+    interfering,
+    lease,
+    count,
+    setUp: (walk) => {
+      const model = new ReadsModel(walk, lease)
+      return (random) => model.move(random)
+    },
+  })
+}
+
+function clusterWithWaitingReads(count: number): FullCluster {
+  const cluster = clusterWithLeader(["reads"])
+  for (let i = 0; i < count; i++) cluster.read("n1")
+  return cluster
+}
+
+function assertResults(
+  cluster: FullCluster,
+  { count, result }: { count: number; result: string },
+  cause: string,
+): void {
+  const results = [...cluster.machines.readResults.values()].filter((got) => got === result)
+  assertEqual(results.length, count, `n1 leads and receives ${count} reads; then ${cause}: how many are ${result}`)
+}

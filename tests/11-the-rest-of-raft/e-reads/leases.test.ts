@@ -2,68 +2,266 @@
  * Tests leases (rule 38): for a while after a round of Confirms, a leader serves reads without another round. In the
  * rows, `lease 100` is the length of the lease and `read 1000` is a read at time 1000, both in milliseconds.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, forSeeds, group, assertTrue, assertEqual } from "#suite"
-import { project } from "../support/project.ts"
-import { rowsWith } from "../support/rows/rows.ts"
+import { electionTimeout, heartbeatTimeout } from "../../support/inputs.ts"
 import { TimedCluster } from "../support/clusters/timed-cluster.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { leaderOfCluster } from "../support/driver/starts.ts"
+import { confirmResponseFrom, transferLeadershipTo } from "../support/inputs.ts"
+import { assertEventualTimeoutNow } from "../support/prevote/assertions.ts"
+import { project } from "../support/project.ts"
+import { assertReads } from "../support/reads/assertions.ts"
+
+const chapters = ["reads"] as const
 
 group("11e", "Leases", () => {
-  rowsWith(["reads"])(`
-    11e.35 [rule 38] during the lease, reads are served immediately; once it expires, they are not
-      leads 3, lease 100 | read 1000 then settle                                  | readsServed 1
-                         | read 1000 then read 1001 then read 1050 then read 1099 | readsServed 2 3 4 5
-                         | read 1100 then read 1101                               | readsWaiting 6 7
-    11e.36 [rule 38] a lease starts with the read, not when the reply arrives
-      leads 3, lease 100 | read 1000 then read 1090       | readsWaiting 1 2
-                         | ConfirmResponse then read 1150 | readsWaiting 3
-    11e.37 [rule 38] a round's lease starts at the \`now\` of the first read that waited for that round
-      leads 3, lease 100 | read 1000 then read 1090 then ConfirmResponse | readsServed 1, readsWaiting 2
-                         | heartbeatTimeout then ConfirmResponse         | readsServed 2
-                         | read 1150 then read 1189                      | readsServed 3 4
-                         | read 1190                                     | readsWaiting 5
-    11e.38 [rule 38] during the first round, there is no lease yet
-      leads 3, lease 100 | read 1000 then read 1001 | readsWaiting 1 2
-    11e.39 [rule 38] when a lease has ended, the next round starts another one
-      leads 3, lease 100 | read 1000 then settle then read 1200 then settle | readsServed 1 2
-                         | read 1299                                        | readsServed 3
-                         | read 1300                                        | readsWaiting 4
-    11e.40 [rule 38] a lease is not extended by heartbeats or by reads served under it
-      leads 3, lease 100 | read 1000 then settle then read 1040 then read 1080 then read 1099 | readsServed 1 2 3 4
-                         | 3x heartbeat then read 1120                                        | readsWaiting 5
-    11e.41 [rule 38] a read without \`now\` neither uses nor starts a lease
-      leads 3, lease 100 | read then settle then read 1    | readsServed 1, readsWaiting 2
-      leads 3, lease 100 | read 1000 then settle then read | readsServed 1, readsWaiting 2
-      leads 3, lease 100 | read then read then read 1000 then 3x heartbeat then read 1010 | readsServed 1 2 3, readsWaiting 4
-    11e.42 [rule 38] if \`stepWith\` was given no lease, every read needs a round
-      leads 3 | read 1000 then settle then read 1000 then read 1001 | readsServed 1, readsWaiting 2 3
-    11e.43 [rule 38] without a majority, there is no lease
-      leads 5, lease 100 | read 1000 then ConfirmResponse then read 1001 | readsWaiting 1 2
-    11e.44 [rule 38] a lease ends with the term, so a re-elected leader needs a new round
-      leads 3, lease 100 | read 1000 then settle                                         | readsServed 1
-                         | deposed then lose then elect then 3x heartbeat then read 1010 | readsWaiting 2
-                         | 3x heartbeat then read 1020                                   | readsServed 2 3
-    11e.45 [rules 33, 38] even with a lease, an entry from the leader's own term must be committed first
-      leads 3, lease 100 | deposed then lose then timeout then deliverExcept AppendEntries | leader
-                         | read 1000 then ConfirmResponse then read 1010                   | readsWaiting 1 2
-                         | lose                                                            |
-                         | 4x: heartbeatTimeout then deliverExcept Confirm                 | readsServed 1 2
-  `)
+  test(
+    "11e.35",
+    "during the lease, reads are served immediately; once it expires, they are not",
+    { rules: [38] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1, { network }) => {
+        n1.read({ now: 1000 })
+        network.settle()
+        assertReads(n1, { served: [1] })
 
-  rowsWith(["reads", "transfer"])(`
-    11e.46 [rule 38] there is no lease in a term in which the leader sent TimeoutNow
-      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
-                         | read 1010                                           | readsWaiting 2
-    11e.47 [rule 38] there is no lease after a failed transfer either, because the successor may still start an election
-      leads 3, lease 100 | read 1000 then settle then transferLeadership to n2 | readsServed 1, eventualTimeoutNow n2
-                         | electionTimeout then read 1010                      | readsWaiting 2
-                         | heartbeatTimeout then deliverExcept TimeoutNow then read 1020 | readsWaiting 3
-    11e.48 [rule 38] leases resume in a later term
-      leads 3, lease 100 | transferLeadership to n2                       | eventualTimeoutNow n2
-                         | deposed then lose then elect then 3x heartbeat |
-                         | read 1000 then settle then read 1010           | readsServed 1 2
-  `)
+        n1.read({ now: 1000 })
+        n1.read({ now: 1001 })
+        n1.read({ now: 1050 })
+        n1.read({ now: 1099 })
+        assertReads(n1, { served: [2, 3, 4, 5] })
+
+        n1.read({ now: 1100 })
+        n1.read({ now: 1101 })
+        assertReads(n1, { waiting: [6, 7] })
+      })
+    },
+  )
+
+  test("11e.36", "a lease starts with the read, not when the reply arrives", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1) => {
+      n1.read({ now: 1000 })
+      n1.read({ now: 1090 })
+      assertReads(n1, { waiting: [1, 2] })
+
+      n1.handle(confirmResponseFrom("n2"))
+      n1.read({ now: 1150 })
+      assertReads(n1, { waiting: [3] })
+    })
+  })
+
+  test(
+    "11e.37",
+    "a round's lease starts at the `now` of the first read that waited for that round",
+    { rules: [38] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1) => {
+        n1.read({ now: 1000 })
+        n1.read({ now: 1090 })
+        n1.handle(confirmResponseFrom("n2"))
+        assertReads(n1, { served: [1], waiting: [2] })
+
+        n1.handle(heartbeatTimeout)
+        n1.handle(confirmResponseFrom("n2"))
+        assertReads(n1, { served: [2] })
+
+        n1.read({ now: 1150 })
+        n1.read({ now: 1189 })
+        assertReads(n1, { served: [3, 4] })
+
+        n1.read({ now: 1190 })
+        assertReads(n1, { waiting: [5] })
+      })
+    },
+  )
+
+  test("11e.38", "during the first round, there is no lease yet", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1) => {
+      n1.read({ now: 1000 })
+      n1.read({ now: 1001 })
+      assertReads(n1, { waiting: [1, 2] })
+    })
+  })
+
+  test("11e.39", "when a lease has ended, the next round starts another one", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1, { network }) => {
+      n1.read({ now: 1000 })
+      network.settle()
+      n1.read({ now: 1200 })
+      network.settle()
+      assertReads(n1, { served: [1, 2] })
+
+      n1.read({ now: 1299 })
+      assertReads(n1, { served: [3] })
+
+      n1.read({ now: 1300 })
+      assertReads(n1, { waiting: [4] })
+    })
+  })
+
+  test("11e.40", "a lease is not extended by heartbeats or by reads served under it", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1, { network }) => {
+      n1.read({ now: 1000 })
+      network.settle()
+      n1.read({ now: 1040 })
+      n1.read({ now: 1080 })
+      n1.read({ now: 1099 })
+      assertReads(n1, { served: [1, 2, 3, 4] })
+
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.read({ now: 1120 })
+      assertReads(n1, { waiting: [5] })
+    })
+  })
+
+  test("11e.41", "a read without `now` neither uses nor starts a lease", { rules: [38] }, () => {
+    const start = leaderOfCluster({ chapters, servers: 3, lease: 100 })
+
+    startingAs(start, (n1, { network }) => {
+      n1.read()
+      network.settle()
+      n1.read({ now: 1 })
+      assertReads(n1, { served: [1], waiting: [2] })
+    })
+
+    startingAs(start, (n1, { network }) => {
+      n1.read({ now: 1000 })
+      network.settle()
+      n1.read()
+      assertReads(n1, { served: [1], waiting: [2] })
+    })
+
+    startingAs(start, (n1) => {
+      n1.read()
+      n1.read()
+      n1.read({ now: 1000 })
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.read({ now: 1010 })
+      assertReads(n1, { served: [1, 2, 3], waiting: [4] })
+    })
+  })
+
+  test("11e.42", "if `stepWith` was given no lease, every read needs a round", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+      n1.read({ now: 1000 })
+      network.settle()
+      n1.read({ now: 1000 })
+      n1.read({ now: 1001 })
+      assertReads(n1, { served: [1], waiting: [2, 3] })
+    })
+  })
+
+  test("11e.43", "without a majority, there is no lease", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 5, lease: 100 }), (n1) => {
+      n1.read({ now: 1000 })
+      n1.handle(confirmResponseFrom("n2"))
+      n1.read({ now: 1001 })
+      assertReads(n1, { waiting: [1, 2] })
+    })
+  })
+
+  test("11e.44", "a lease ends with the term, so a re-elected leader needs a new round", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1, { network }) => {
+      n1.read({ now: 1000 })
+      network.settle()
+      assertReads(n1, { served: [1] })
+
+      n1.learnOfNewerTerm()
+      network.loseAll()
+      n1.winElection()
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.read({ now: 1010 })
+      assertReads(n1, { waiting: [2] })
+
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.read({ now: 1020 })
+      assertReads(n1, { served: [2, 3] })
+    })
+  })
+
+  test(
+    "11e.45",
+    "even with a lease, an entry from the leader's own term must be committed first",
+    { rules: [33, 38] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1, { network }) => {
+        n1.learnOfNewerTerm()
+        network.loseAll()
+        n1.timeOut()
+        network.deliverAllExcept({ type: "AppendEntries" })
+        n1.assertState({ role: "leader" })
+
+        n1.read({ now: 1000 })
+        n1.handle(confirmResponseFrom("n2"))
+        n1.read({ now: 1010 })
+        assertReads(n1, { waiting: [1, 2] })
+
+        network.loseAll()
+        for (let i = 0; i < 4; i++) {
+          n1.handle(heartbeatTimeout)
+          network.deliverAllExcept({ type: "Confirm" })
+        }
+        assertReads(n1, { served: [1, 2] })
+      })
+    },
+  )
+
+  test("11e.46", "there is no lease in a term in which the leader sent TimeoutNow", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters: ["reads", "transfer"], servers: 3, lease: 100 }), (n1, { network }) => {
+      n1.read({ now: 1000 })
+      network.settle()
+      n1.handle(transferLeadershipTo("n2"))
+      assertReads(n1, { served: [1] })
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+
+      n1.read({ now: 1010 })
+      assertReads(n1, { waiting: [2] })
+    })
+  })
+
+  test(
+    "11e.47",
+    "there is no lease after a failed transfer either, because the successor may still start an election",
+    { rules: [38] },
+    () => {
+      startingAs(leaderOfCluster({ chapters: ["reads", "transfer"], servers: 3, lease: 100 }), (n1, { network }) => {
+        n1.read({ now: 1000 })
+        network.settle()
+        n1.handle(transferLeadershipTo("n2"))
+        assertReads(n1, { served: [1] })
+        assertEventualTimeoutNow(n1, { to: ["n2"] })
+
+        n1.handle(electionTimeout)
+        n1.read({ now: 1010 })
+        assertReads(n1, { waiting: [2] })
+
+        n1.handle(heartbeatTimeout)
+        network.deliverAllExcept({ type: "TimeoutNow" })
+        n1.read({ now: 1020 })
+        assertReads(n1, { waiting: [3] })
+      })
+    },
+  )
+
+  test("11e.48", "leases resume in a later term", { rules: [38] }, () => {
+    startingAs(leaderOfCluster({ chapters: ["reads", "transfer"], servers: 3, lease: 100 }), (n1, { network }) => {
+      n1.handle(transferLeadershipTo("n2"))
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+
+      n1.learnOfNewerTerm()
+      network.loseAll()
+      n1.winElection()
+      n1.heartbeatAndSettle({ times: 3 })
+
+      n1.read({ now: 1000 })
+      network.settle()
+      n1.read({ now: 1010 })
+      assertReads(n1, { served: [1, 2] })
+    })
+  })
 
   test(
     "11e.49",
@@ -95,11 +293,23 @@ group("11e", "Leases", () => {
     },
   )
 
-  rowsWith(["reads"])(`
-    11e.50 [rules 36, 38] a read within the lease overtakes one that is waiting, and both are served
-      leads 3, lease 100 | read 1000 then settle then read then read 1010 | readsServed 1 3, readsWaiting 2
-                         | 3x heartbeat                                   | readsServed 2
-  `)
+  test(
+    "11e.50",
+    "a read within the lease overtakes one that is waiting, and both are served",
+    { rules: [36, 38] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3, lease: 100 }), (n1, { network }) => {
+        n1.read({ now: 1000 })
+        network.settle()
+        n1.read()
+        n1.read({ now: 1010 })
+        assertReads(n1, { served: [1, 3], waiting: [2] })
+
+        n1.heartbeatAndSettle({ times: 3 })
+        assertReads(n1, { served: [2] })
+      })
+    },
+  )
 
   test(
     "11e.51",

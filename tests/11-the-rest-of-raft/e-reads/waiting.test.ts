@@ -1,72 +1,223 @@
 /**
  * Tests reads that a leader cannot serve yet (chapter 5). `reads.test.ts` explains what a round is.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { group, forSeeds, test } from "#suite"
-import { rowsWith } from "../support/rows/rows.ts"
+import { appendEntriesFrom, electionTimeout, heartbeatTimeout, successFrom } from "../../support/inputs.ts"
+import { logOf } from "../../support/raft/build.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { leaderOfCluster, newLeader } from "../support/driver/starts.ts"
+import { changeMembershipTo, confirmResponseFrom, proposal } from "../support/inputs.ts"
+import { deliverUntil } from "../support/membership/configuration-entries.ts"
+import {
+  assertNamesNoLeaderBut,
+  assertReads,
+  assertServedAfterApplying,
+  nthRound,
+} from "../support/reads/assertions.ts"
+
+const chapters = ["reads"] as const
 
 group("11e", "Reads that wait", () => {
-  rowsWith(["reads"])(`
-    11e.14 [rule 32] only a leader sends Confirms
-      leads 3 | n2 heartbeatTimeout | no Confirm
-              | read then deposed   |
-              | heartbeatTimeout    | no Confirm
-  `)
+  test("11e.14", "only a leader sends Confirms", { rules: [32] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2 }) => {
+      n2.handle(heartbeatTimeout)
+      n2.assertNotSent("Confirm")
 
-  rowsWith(["reads", "membership"])(`
-    11e.15 [rule 32] a round ends when a new configuration makes the replies so far a majority
-      leads 3 | changeMembership n1 then read | readsWaiting 1
-              | success all                   | oldVoters none, readsServed 1
-  `)
+      n1.read()
+      n1.learnOfNewerTerm()
+      n1.ignoreResults()
 
-  rowsWith(["reads"])(`
-    11e.16 [rule 33] a leader does not serve reads until an entry from its own term is committed
-      log 1 4, elected | read then ConfirmResponse                            | readsWaiting 1
-                       | success 2                                            | readsWaiting 1
-                       | success 3 then heartbeatTimeout then ConfirmResponse | readsServed 1
-    11e.17 [rule 33] if a step both applies entries and serves a read, the entries are applied first
-      log 1 4, elected | read then ConfirmResponse | readsWaiting 1
-                       | success 3, from n3        | readsServed 1, readable last
-    11e.18 [rule 33] a read does not wait for entries that were not committed when it arrived
-      leads 3          | read then propose then ConfirmResponse                | readsServed 1
-      leads 3          | propose then read then ConfirmResponse                | readsServed 1
-      log 1 4, elected | propose then read then ConfirmResponse then success 3 | readsServed 1
-    11e.19 [rule 34] the current round's Confirms are resent with every heartbeat
-      leads 3 | read then deliverExcept Confirm then lose |
-              | heartbeatTimeout                          | Confirm to n2 n3 round #1
-              | deliverExcept ConfirmResponse then lose   |
-              | heartbeatTimeout                          | Confirm to n2 n3 round #1
-              | settle                                    | readsServed 1
-    11e.20 [rules 35, 36] a leader that steps down replies to all pending reads
-      leads 3 | 3x read then deposed | readsRefused 1 2 3
-    11e.21 [rules 35, 36] a deposed leader replies to all pending reads, even if its first entry is not committed
-      log 1 4, elected | read then ConfirmResponse then AppendEntries, term 7, prevLog 2/4 | readsRefused 1, redirects to n2
-    11e.22 [rule 36] each read gets one reply, even if every message arrives twice or late
-      leads 3 | 2x read                                                 |
-              | 4x: heartbeatTimeout then duplicate                     | readsServed 1 2
-              | settle then deposed then lose then elect then heartbeat | readsServed 1 2
-  `)
+      n1.handle(heartbeatTimeout)
+      n1.assertNotSent("Confirm")
+    })
+  })
 
-  rowsWith(["snapshots", "reads"])(`
-    11e.23 [rules 33, 36] a read is served even if the whole log was compacted
-      leads 3 | compact then read then ConfirmResponse | readsServed 1
-  `)
+  test("11e.15", "a round ends when a new configuration makes the replies so far a majority", { rules: [32] }, () => {
+    startingAs(leaderOfCluster({ chapters: ["reads", "membership"], servers: 3 }), (n1) => {
+      n1.handle(changeMembershipTo(["n1"]))
+      n1.read()
+      assertReads(n1, { waiting: [1] })
 
-  rowsWith(["reads", "prevote"])(`
-    11e.24 [rules 35, 36] a leader that steps down without a new term also replies to all pending reads
-      leads 3 | electionTimeout then 2x read then timeout | follower, readsRefused 1 2
-  `)
+      n1.handle(successFrom("n2", { matchIndex: "last" }))
+      n1.assertState({ oldVoters: [] })
+      assertReads(n1, { served: [1] })
+    })
+  })
 
-  rowsWith(["reads", "membership"])(`
-    11e.25 [rules 32, 35, 36] a leader that is being removed does not count itself, and replies to all reads when it steps down
-      leads 3 | changeMembership n2 n3 then until 2 configurations then lose |
-              | read then ConfirmResponse                                    | readsWaiting 1
-              | ConfirmResponse, from n3                                     | readsServed 1
-              | lose then read then success all, from n2 n3                  |
-              | heartbeatTimeout                                             | follower, readsRefused 2
-  `)
+  test("11e.16", "a leader does not serve reads until an entry from its own term is committed", { rules: [33] }, () => {
+    startingAs(newLeader({ chapters, log: logOf(1, 4) }), (n1) => {
+      n1.read()
+      n1.handle(confirmResponseFrom("n2"))
+      assertReads(n1, { waiting: [1] })
+
+      n1.handle(successFrom("n2", { matchIndex: 2 }))
+      assertReads(n1, { waiting: [1] })
+
+      n1.handle(successFrom("n2", { matchIndex: 3 }))
+      n1.handle(heartbeatTimeout)
+      n1.handle(confirmResponseFrom("n2"))
+      assertReads(n1, { served: [1] })
+    })
+  })
+
+  test(
+    "11e.17",
+    "if a step both applies entries and serves a read, the entries are applied first",
+    { rules: [33] },
+    () => {
+      startingAs(newLeader({ chapters, log: logOf(1, 4) }), (n1) => {
+        n1.read()
+        n1.handle(confirmResponseFrom("n2"))
+        assertReads(n1, { waiting: [1] })
+
+        n1.handle(successFrom("n3", { matchIndex: 3 }))
+        assertReads(n1, { served: [1] })
+        assertServedAfterApplying(n1)
+      })
+    },
+  )
+
+  test("11e.18", "a read does not wait for entries that were not committed when it arrived", { rules: [33] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      n1.read()
+      n1.handle(proposal)
+      n1.handle(confirmResponseFrom("n2"))
+      assertReads(n1, { served: [1] })
+    })
+
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      n1.handle(proposal)
+      n1.read()
+      n1.handle(confirmResponseFrom("n2"))
+      assertReads(n1, { served: [1] })
+    })
+
+    startingAs(newLeader({ chapters, log: logOf(1, 4) }), (n1) => {
+      n1.handle(proposal)
+      n1.read()
+      n1.handle(confirmResponseFrom("n2"))
+      n1.handle(successFrom("n2", { matchIndex: 3 }))
+      assertReads(n1, { served: [1] })
+    })
+  })
+
+  test("11e.19", "the current round's Confirms are resent with every heartbeat", { rules: [34] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+      n1.read()
+      network.deliverAllExcept({ type: "Confirm" })
+      network.loseAll()
+      n1.ignoreResults()
+
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("Confirm", { to: ["n2", "n3"], round: nthRound(n1, 1) })
+
+      network.deliverAllExcept({ type: "ConfirmResponse" })
+      network.loseAll()
+
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("Confirm", { to: ["n2", "n3"], round: nthRound(n1, 1) })
+
+      network.settle()
+      assertReads(n1, { served: [1] })
+    })
+  })
+
+  test("11e.20", "a leader that steps down replies to all pending reads", { rules: [35, 36] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      for (let i = 0; i < 3; i++) n1.read()
+      n1.learnOfNewerTerm()
+      assertReads(n1, { refused: [1, 2, 3] })
+    })
+  })
+
+  test(
+    "11e.21",
+    "a deposed leader replies to all pending reads, even if its first entry is not committed",
+    { rules: [35, 36] },
+    () => {
+      startingAs(newLeader({ chapters, log: logOf(1, 4), currentTerm: 6 }), (n1) => {
+        n1.read()
+        n1.handle(confirmResponseFrom("n2"))
+        n1.handle(appendEntriesFrom("n2", { term: 7, prevLogIndex: 2, prevLogTerm: 4 }))
+        assertReads(n1, { refused: [1] })
+        assertNamesNoLeaderBut(n1, "n2")
+      })
+    },
+  )
+
+  test("11e.22", "each read gets one reply, even if every message arrives twice or late", { rules: [36] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+      for (let i = 0; i < 2; i++) n1.read()
+      for (let i = 0; i < 4; i++) {
+        n1.handle(heartbeatTimeout)
+        network.deliverCopies()
+      }
+      assertReads(n1, { served: [1, 2] })
+
+      network.settle()
+      n1.learnOfNewerTerm()
+      network.loseAll()
+      n1.winElection()
+      n1.heartbeatAndSettle()
+      assertReads(n1, { served: [1, 2] })
+    })
+  })
+
+  test("11e.23", "a read is served even if the whole log was compacted", { rules: [33, 36] }, () => {
+    startingAs(leaderOfCluster({ chapters: ["snapshots", "reads"], servers: 3 }), (n1) => {
+      n1.compact()
+      n1.read()
+      n1.handle(confirmResponseFrom("n2"))
+      assertReads(n1, { served: [1] })
+    })
+  })
+
+  test(
+    "11e.24",
+    "a leader that steps down without a new term also replies to all pending reads",
+    { rules: [35, 36] },
+    () => {
+      startingAs(leaderOfCluster({ chapters: ["reads", "prevote"], servers: 3 }), (n1) => {
+        n1.handle(electionTimeout)
+        for (let i = 0; i < 2; i++) n1.read()
+        n1.timeOut()
+        n1.assertState({ role: "follower" })
+        assertReads(n1, { refused: [1, 2] })
+      })
+    },
+  )
+
+  test(
+    "11e.25",
+    "a leader that is being removed does not count itself, and replies to all reads when it steps down",
+    { rules: [32, 35, 36] },
+    () => {
+      startingAs(leaderOfCluster({ chapters: ["reads", "membership"], servers: 3 }), (n1, { network }) => {
+        n1.handle(changeMembershipTo(["n2", "n3"]))
+        deliverUntil(n1, { configurationsInLog: 2 })
+        network.loseAll()
+
+        n1.read()
+        n1.handle(confirmResponseFrom("n2"))
+        assertReads(n1, { waiting: [1] })
+
+        n1.handle(confirmResponseFrom("n3"))
+        assertReads(n1, { served: [1] })
+
+        network.loseAll()
+        n1.read()
+        for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: "last" }))
+
+        n1.handle(heartbeatTimeout)
+        n1.assertState({ role: "follower" })
+        assertReads(n1, { refused: [2] })
+      })
+    },
+  )
 
   test("11e.28", "random schedules", { rules: [31, 32, 33, 34, 35, 36, 37], timeFactor: 5 }, () => {
     forSeeds({ first: 11500, count: 4 }, (seed) => {

@@ -1,90 +1,313 @@
-// Tests check-quorum (chapter 6).
-//
-// The notation of the rows is explained in `../support/rows/rows.ts`.
-//
-// In these rows:
-// - `a, b or c` runs the row twice: with the event `a, b`, and with `c`. Both must pass.
-// - n1 starts in term 5, or in term 1 with `leads`. By default, a message comes from n2 in n1's current term, and its
-//   `proposedTerm` is one more than its term.
-// - `timeout` is `minimumElectionTimeout`, then `electionTimeout`.
-// - `success` is an AppendEntriesResponse. `received` and `installed` are InstallSnapshotResponses.
-// - `lose` drops all messages in flight. `until 2 configurations` delivers messages until n1's log has two.
+/**
+ * Tests check-quorum (chapter 6).
+ *
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
+ */
 import { group, forSeeds, test } from "#suite"
-import { rowsWith } from "../support/rows/rows.ts"
+import { electionTimeout, heartbeatTimeout, refusalFrom, requestVoteFrom, successFrom } from "../../support/inputs.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { leaderOfCluster } from "../support/driver/starts.ts"
+import {
+  changeMembershipTo,
+  confirmResponseFrom,
+  minimumElectionTimeout,
+  preVoteResponseFrom,
+  proposal,
+  snapshotResponseFrom,
+} from "../support/inputs.ts"
+import { deliverUntil } from "../support/membership/configuration-entries.ts"
+import {
+  assertElectionStarted,
+  assertNoElectionStarted,
+  assertSteppedDownInSameTerm,
+  assertStillLeads,
+} from "../support/prevote/assertions.ts"
+import { nthRound } from "../support/reads/assertions.ts"
+
+const chapters = ["prevote"] as const
 
 group("11f", "Check-quorum", () => {
-  rowsWith(["prevote"])(`
-    11f.27 [rule 44] a leader with no replies since its last \`electionTimeout\` steps down but keeps its term
-      leads 3 | electionTimeout                           | still leads
-              | timeout                                   | steps down, redirects elsewhere
-      leads 4 | electionTimeout then success then timeout | steps down
-    11f.28 [rule 44] a leader counts itself towards the majority
-      leads 3 | electionTimeout               |
-              | success then timeout          | still leads
-              | success, from n3 then timeout | still leads
-      leads 1 | 4x timeout                    | still leads
-    11f.29 [rule 44] a leader with four peers needs replies from two of them; each peer counts once
-      leads 5 | electionTimeout                      |
-              | 3x: success, from n4 n5 then timeout | still leads
-              | success, from n4 n4 n4 then timeout  | steps down
-    11f.30 [rule 44] only replies since the last \`electionTimeout\` count
-      leads 5 | electionTimeout then success, from n2 n3 n4 n5 then timeout | still leads
-              | success then timeout                                        | steps down
-      leads 5 | electionTimeout then success, from n2 n3 then timeout       | still leads
-              | timeout                                                     | steps down
-    11f.31 [rule 44] refusals count as replies, and so do ConfirmResponse and InstallSnapshotResponse
-      leads 3 | electionTimeout                                             |
-              | success false or ConfirmResponse or received 0              |
-              | electionTimeout                                             | still leads
-      leads 3, voters n1 n2 n3
-        | electionTimeout                                                                             |
-        | success 0 or success false, conflict 1/null or installed or received 9, lastIncludedIndex 1 |
-        | electionTimeout                                                                             | still leads
-    11f.32 [rule 44] only replies from voters count
-      leads 5, voters n1 n2 n3 | electionTimeout then ConfirmResponse, from n4 n5 then electionTimeout | steps down
-    11f.33 [rule 44] in a joint configuration, both majorities must reply
-      leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | electionTimeout then success, from n4 n2 then timeout | still leads
-                                                   | success, from n4 n5 then timeout                      | steps down
-      leads 5, voters n1 n4 n5, oldVoters n1 n2 n3 | electionTimeout then success, from n2 n3 then timeout | steps down
-    11f.34 [rule 44] replies with a stale term do not count, even if the same server leads again
-      leads 3 | electionTimeout then success, term 0 then electionTimeout                     | steps down
-      leads 3 | electionTimeout then success then success, term 2 then minimumElectionTimeout |
-              | elect then lose then 2x electionTimeout                                       | follower
-    11f.35 [rules 39, 41, 44] a server that was cut off by a network partition does not depose the leader when it returns
-      leads 3 | partition n3                                    |
-              | 10x: n3 timeout then heartbeat                  |
-              | heal then n3 timeout then settle then heartbeat | all currentTerm 1, all leader n1
-    11f.36 [rules 39, 40, 41, 44] when the leader is gone, another one is elected quickly
-      leads 5 | partition n1 then all minimumElectionTimeout then n2 electionTimeout then settle | n2 leader n2
-              | 2x timeout                                                                       | steps down
-              | heal then n2 heartbeat                                                           | leader n2
-              | RequestVote, from n3, term 9                                                     | effects none
-  `)
+  test(
+    "11f.27",
+    "a leader with no replies since its last `electionTimeout` steps down but keeps its term",
+    { rules: [44] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+        n1.handle(electionTimeout)
+        assertStillLeads(n1)
 
-  // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No chunk arrives, so n1 is still sending it.
-  rowsWith(["prevote", "snapshots"])(`
-    11f.37 [rule 44] a leader that has stepped down sends no more chunks of its snapshot
-      leads 3 | partition n3 then 3x propose then 3x heartbeat then compact then heal |
-              | 6x: heartbeatTimeout then deliverExcept InstallSnapshot               |
-              | lose then 2x timeout                                                  | steps down
-              | received 1, from n3                                                   | effects none
-  `)
+        n1.timeOut()
+        assertSteppedDownInSameTerm(n1)
+        n1.assertRedirectsProposals()
+      })
 
-  rowsWith(["prevote", "membership"])(`
-    11f.38 [rules 41, 44] a server whose removal is not committed does not count itself, as a leader or in a pre-vote
-      leads 3 | changeMembership n2 n3 then until 2 configurations then lose |
-              | electionTimeout then ConfirmResponse then timeout            | steps down
-              | timeout                                                      | PreVote to n2 n3
-              | PreVoteResponse                                              | no election
-              | PreVoteResponse, from n3                                     | campaigns
-  `)
+      startingAs(leaderOfCluster({ chapters, servers: 4 }), (n1) => {
+        n1.handle(electionTimeout)
+        n1.handle(successFrom("n2", { matchIndex: 0 }))
+        n1.timeOut()
+        assertSteppedDownInSameTerm(n1)
+      })
+    },
+  )
 
-  rowsWith(["prevote", "reads"])(`
-    11f.39 [rule 44] a reply to an earlier round counts too
-      leads 3, voters n1 n2 n3 | read then settle then read then lose then electionTimeout |
-                               | ConfirmResponse, round #1 then electionTimeout            | still leads
-  `)
+  test("11f.28", "a leader counts itself towards the majority", { rules: [44] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      n1.handle(electionTimeout)
+      n1.handle(successFrom("n2", { matchIndex: 0 }))
+      n1.timeOut()
+      assertStillLeads(n1)
+
+      n1.handle(successFrom("n3", { matchIndex: 0 }))
+      n1.timeOut()
+      assertStillLeads(n1)
+    })
+
+    startingAs(leaderOfCluster({ chapters, servers: 1 }), (n1) => {
+      n1.timeOut({ times: 4 })
+      assertStillLeads(n1)
+    })
+  })
+
+  test(
+    "11f.29",
+    "a leader with four peers needs replies from two of them; each peer counts once",
+    { rules: [44] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 5 }), (n1) => {
+        n1.handle(electionTimeout)
+        for (let i = 0; i < 3; i++) {
+          for (const id of ["n4", "n5"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+          n1.timeOut()
+        }
+        assertStillLeads(n1)
+
+        for (const id of ["n4", "n4", "n4"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+        n1.timeOut()
+        assertSteppedDownInSameTerm(n1)
+      })
+    },
+  )
+
+  test("11f.30", "only replies since the last `electionTimeout` count", { rules: [44] }, () => {
+    const start = leaderOfCluster({ chapters, servers: 5 })
+
+    startingAs(start, (n1) => {
+      n1.handle(electionTimeout)
+      for (const id of ["n2", "n3", "n4", "n5"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.timeOut()
+      assertStillLeads(n1)
+
+      n1.handle(successFrom("n2", { matchIndex: 0 }))
+      n1.timeOut()
+      assertSteppedDownInSameTerm(n1)
+    })
+
+    startingAs(start, (n1) => {
+      n1.handle(electionTimeout)
+      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.timeOut()
+      assertStillLeads(n1)
+
+      n1.timeOut()
+      assertSteppedDownInSameTerm(n1)
+    })
+  })
+
+  test(
+    "11f.31",
+    "refusals count as replies, and so do ConfirmResponse and InstallSnapshotResponse",
+    { rules: [44] },
+    () => {
+      const replies = [refusalFrom("n2"), confirmResponseFrom("n2"), snapshotResponseFrom("n2", { received: 0 })]
+      for (const reply of replies) {
+        startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+          n1.handle(electionTimeout)
+          n1.handle(reply)
+
+          n1.handle(electionTimeout)
+          assertStillLeads(n1)
+        })
+      }
+
+      const moreReplies = [
+        successFrom("n2", { matchIndex: 0 }),
+        refusalFrom("n2", { conflict: { index: 1, term: null } }),
+        snapshotResponseFrom("n2", { installed: true }),
+        snapshotResponseFrom("n2", { received: 9, lastIncludedIndex: 1 }),
+      ]
+      for (const reply of moreReplies) {
+        startingAs(leaderOfCluster({ chapters, servers: 3, voters: ["n1", "n2", "n3"] }), (n1) => {
+          n1.handle(electionTimeout)
+          n1.handle(reply)
+
+          n1.handle(electionTimeout)
+          assertStillLeads(n1)
+        })
+      }
+    },
+  )
+
+  test("11f.32", "only replies from voters count", { rules: [44] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1) => {
+      n1.handle(electionTimeout)
+      for (const id of ["n4", "n5"]) n1.handle(confirmResponseFrom(id))
+      n1.handle(electionTimeout)
+      assertSteppedDownInSameTerm(n1)
+    })
+  })
+
+  test("11f.33", "in a joint configuration, both majorities must reply", { rules: [44] }, () => {
+    const start = leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n4", "n5"], oldVoters: ["n1", "n2", "n3"] })
+
+    startingAs(start, (n1) => {
+      n1.handle(electionTimeout)
+      for (const id of ["n4", "n2"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.timeOut()
+      assertStillLeads(n1)
+
+      for (const id of ["n4", "n5"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.timeOut()
+      assertSteppedDownInSameTerm(n1)
+    })
+
+    startingAs(start, (n1) => {
+      n1.handle(electionTimeout)
+      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.timeOut()
+      assertSteppedDownInSameTerm(n1)
+    })
+  })
+
+  test("11f.34", "replies with a stale term do not count, even if the same server leads again", { rules: [44] }, () => {
+    const start = leaderOfCluster({ chapters, servers: 3 })
+
+    startingAs(start, (n1) => {
+      n1.handle(electionTimeout)
+      n1.handle(successFrom("n2", { term: 0, matchIndex: 0 }))
+      n1.handle(electionTimeout)
+      assertSteppedDownInSameTerm(n1)
+    })
+
+    startingAs(start, (n1, { network }) => {
+      n1.handle(electionTimeout)
+      n1.handle(successFrom("n2", { matchIndex: 0 }))
+      n1.handle(successFrom("n2", { term: 2, matchIndex: 0 }))
+      n1.handle(minimumElectionTimeout)
+
+      n1.winElection()
+      network.loseAll()
+      n1.handle(electionTimeout, { times: 2 })
+      n1.assertState({ role: "follower" })
+    })
+  })
+
+  test(
+    "11f.35",
+    "a server that was cut off by a network partition does not depose the leader when it returns",
+    { rules: [39, 41, 44] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n3, allServers, network }) => {
+        network.partition("n3")
+        for (let i = 0; i < 10; i++) {
+          n3.timeOut()
+          n1.heartbeatAndSettle()
+        }
+
+        network.heal()
+        n3.timeOut()
+        network.settle()
+        n1.heartbeatAndSettle()
+        for (const server of allServers) server.assertState({ currentTerm: 1, leader: "n1" })
+      })
+    },
+  )
+
+  test("11f.36", "when the leader is gone, another one is elected quickly", { rules: [39, 40, 41, 44] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 5 }), (n1, { n2, allServers, network }) => {
+      network.partition("n1")
+      for (const server of allServers) server.handle(minimumElectionTimeout)
+      n2.handle(electionTimeout)
+      network.settle()
+      n2.assertState({ leader: "n2" })
+
+      n1.timeOut({ times: 2 })
+      assertSteppedDownInSameTerm(n1)
+
+      network.heal()
+      n2.heartbeatAndSettle()
+      n1.assertState({ leader: "n2" })
+
+      n1.handle(requestVoteFrom("n3", { term: 9 }))
+      n1.assertNoEffects()
+    })
+  })
+
+  test("11f.37", "a leader that has stepped down sends no more chunks of its snapshot", { rules: [44] }, () => {
+    // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No chunk arrives, so n1 is still sending it.
+    startingAs(leaderOfCluster({ chapters: ["prevote", "snapshots"], servers: 3 }), (n1, { network }) => {
+      network.partition("n3")
+      n1.handle(proposal, { times: 3 })
+      n1.heartbeatAndSettle({ times: 3 })
+      n1.compact()
+      network.heal()
+
+      for (let i = 0; i < 6; i++) {
+        n1.handle(heartbeatTimeout)
+        network.deliverAllExcept({ type: "InstallSnapshot" })
+      }
+
+      network.loseAll()
+      n1.timeOut({ times: 2 })
+      assertSteppedDownInSameTerm(n1)
+
+      n1.handle(snapshotResponseFrom("n3", { received: 1 }))
+      n1.assertNoEffects()
+    })
+  })
+
+  test(
+    "11f.38",
+    "a server whose removal is not committed does not count itself, as a leader or in a pre-vote",
+    { rules: [41, 44] },
+    () => {
+      startingAs(leaderOfCluster({ chapters: ["prevote", "membership"], servers: 3 }), (n1, { network }) => {
+        n1.handle(changeMembershipTo(["n2", "n3"]))
+        deliverUntil(n1, { configurationsInLog: 2 })
+        network.loseAll()
+
+        n1.handle(electionTimeout)
+        n1.handle(confirmResponseFrom("n2"))
+        n1.timeOut()
+        assertSteppedDownInSameTerm(n1)
+
+        n1.timeOut()
+        n1.assertSent("PreVote", { to: ["n2", "n3"] })
+
+        n1.handle(preVoteResponseFrom("n2", { voteGranted: true }))
+        assertNoElectionStarted(n1)
+
+        n1.handle(preVoteResponseFrom("n3", { voteGranted: true }))
+        assertElectionStarted(n1)
+      })
+    },
+  )
+
+  test("11f.39", "a reply to an earlier round counts too", { rules: [44] }, () => {
+    const start = leaderOfCluster({ chapters: ["prevote", "reads"], servers: 3, voters: ["n1", "n2", "n3"] })
+    startingAs(start, (n1, { network }) => {
+      n1.read()
+      network.settle()
+      n1.read()
+      network.loseAll()
+      n1.handle(electionTimeout)
+
+      n1.handle(confirmResponseFrom("n2", { round: nthRound(n1, 1) }))
+      n1.handle(electionTimeout)
+      assertStillLeads(n1)
+    })
+  })
 
   test("11f.65", "random schedules", { rules: [39, 40, 41, 42, 43, 44], timeFactor: 5 }, () => {
     forSeeds({ first: 11601, count: 2 }, (seed) => {

@@ -1,44 +1,172 @@
 /**
  * Tests leadership transfer (chapter 6): the leader brings a successor up to date, and then sends it TimeoutNow.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
-import { group } from "#suite"
-import { rowsWith } from "../support/rows/rows.ts"
+import { group, test } from "#suite"
+import { appendEntriesFrom, successFrom } from "../../support/inputs.ts"
+import { entries } from "../../support/raft/build.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { leaderOfCluster, newLeader } from "../support/driver/starts.ts"
+import { proposal, transferLeadershipTo } from "../support/inputs.ts"
+import {
+  assertAllLogsAsLongAs,
+  assertEventualTimeoutNow,
+  assertNoTimeoutNowInFlight,
+} from "../support/prevote/assertions.ts"
+
+const chapters = ["transfer"] as const
 
 group("11f", "Transfer", () => {
-  rowsWith(["transfer"])(`
-    11f.40 [rule 45] only a leader can start a transfer
-      leads 3
-        | n2 transferLeadership to n3 or n2 transferLeadership to n2 or n2 transferLeadership to n1 | declined, no TimeoutNow
-    11f.41 [rule 45] the successor must be another voter
-      leads 4, voters n1 n2 n3
-        | transferLeadership to n1 or transferLeadership to n4 or transferLeadership to n9 or transferLeadership to ""
-          | declined, eventualTimeoutNow none, takes proposals
-    11f.42 [rule 45] a second transfer is declined, and the first continues
-      leads 3 | propose then lose n2 then transferLeadership to n2   | not declined
-              | transferLeadership to n3 or transferLeadership to n2 | declined, eventualTimeoutNow n2
-    11f.43 [rule 46] a successor that has the whole log receives TimeoutNow
-      leads 3 | transferLeadership to n2                | not declined, eventualTimeoutNow n2
-      elected | success 0 then transferLeadership to n2 | eventualTimeoutNow n2
-    11f.44 [rule 46] a successor that is missing entries receives them first, even if they are committed
-      leads 3 | partition n2 then 2x propose then 3x heartbeat then lose then heal | commitIndex 3
-              | transferLeadership to n2    | no TimeoutNow
-              | lose then n2 AppendEntries, from n1, prevLog 1/1, entries 1 then success 3, from n3 |
-              | deliverExcept AppendEntries | no TimeoutNow in flight, eventualTimeoutNow n2
-    11f.45 [rule 46] a successor also needs the leader's uncommitted entries
-      leads 3 | propose then lose then transferLeadership to n2 | no TimeoutNow, eventualTimeoutNow n2, equal log lengths
-    11f.46 [rule 46] a successor receives TimeoutNow only once, regardless of its later replies
-      leads 3 | transferLeadership to n2 | eventualTimeoutNow n2, eventualTimeoutNow n2, eventualTimeoutNow n2
-    11f.47 [rule 47] during a transfer, the leader refuses proposals, and the refusal does not include a leader
-      leads 3 |                                                                      | takes proposals
-              | 3x heartbeat then propose then lose n2 then transferLeadership to n2 | refuses proposals, eventualTimeoutNow n2, refuses proposals
-    11f.48 [rule 47] the other servers still include the leader's name when they refuse proposals
-      leads 3 | transferLeadership to n2 |
-              | n3 propose               | refused n1
-    11f.60 [rule 45] during a membership change, the successor must be a voter in both lists
-      leads 4, voters n1 n2 n3, oldVoters n1 n2 n4 | transferLeadership to n3 or transferLeadership to n4 | declined, eventualTimeoutNow none
-                                                   | transferLeadership to n2 | not declined, eventualTimeoutNow n2
-      leads 2, oldVoters n1 | transferLeadership to n2 | declined
-  `)
+  test("11f.40", "only a leader can start a transfer", { rules: [45] }, () => {
+    for (const successor of ["n3", "n2", "n1"]) {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2 }) => {
+        n2.handle(transferLeadershipTo(successor))
+        n2.assertDeclined()
+        n2.assertNotSent("TimeoutNow")
+      })
+    }
+  })
+
+  test("11f.41", "the successor must be another voter", { rules: [45] }, () => {
+    for (const successor of ["n1", "n4", "n9", ""]) {
+      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(transferLeadershipTo(successor))
+        n1.assertDeclined()
+        assertEventualTimeoutNow(n1, { to: [] })
+        n1.assertAcceptsProposals()
+      })
+    }
+  })
+
+  test("11f.42", "a second transfer is declined, and the first continues", { rules: [45] }, () => {
+    for (const successor of ["n3", "n2"]) {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+        n1.handle(proposal)
+        network.lose({ to: ["n2"] })
+        n1.handle(transferLeadershipTo("n2"))
+        n1.assertNotDeclined()
+
+        n1.handle(transferLeadershipTo(successor))
+        n1.assertDeclined()
+        assertEventualTimeoutNow(n1, { to: ["n2"] })
+      })
+    }
+  })
+
+  test("11f.43", "a successor that has the whole log receives TimeoutNow", { rules: [46] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      n1.handle(transferLeadershipTo("n2"))
+      n1.assertNotDeclined()
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+    })
+
+    startingAs(newLeader({ chapters }), (n1) => {
+      n1.handle(successFrom("n2", { matchIndex: 0 }))
+      n1.handle(transferLeadershipTo("n2"))
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+    })
+  })
+
+  test(
+    "11f.44",
+    "a successor that is missing entries receives them first, even if they are committed",
+    { rules: [46] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n2, network }) => {
+        network.partition("n2")
+        n1.handle(proposal, { times: 2 })
+        n1.heartbeatAndSettle({ times: 3 })
+        network.loseAll()
+        network.heal()
+        n1.assertState({ commitIndex: 3 })
+
+        n1.handle(transferLeadershipTo("n2"))
+        n1.assertNotSent("TimeoutNow")
+
+        network.loseAll()
+        n2.handle(
+          appendEntriesFrom("n1", { prevLogIndex: 1, prevLogTerm: 1, entries: entries({ firstIndex: 2, terms: [1] }) }),
+        )
+        n1.handle(successFrom("n3", { matchIndex: 3 }))
+
+        network.deliverAllExcept({ type: "AppendEntries" })
+        assertNoTimeoutNowInFlight(n1)
+        assertEventualTimeoutNow(n1, { to: ["n2"] })
+      })
+    },
+  )
+
+  test("11f.45", "a successor also needs the leader's uncommitted entries", { rules: [46] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+      n1.handle(proposal)
+      network.loseAll()
+      n1.handle(transferLeadershipTo("n2"))
+      n1.assertNotSent("TimeoutNow")
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertAllLogsAsLongAs(n1)
+    })
+  })
+
+  test("11f.46", "a successor receives TimeoutNow only once, regardless of its later replies", { rules: [46] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      n1.handle(transferLeadershipTo("n2"))
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: ["n2"] })
+    })
+  })
+
+  test(
+    "11f.47",
+    "during a transfer, the leader refuses proposals, and the refusal does not include a leader",
+    { rules: [47] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+        n1.assertAcceptsProposals()
+
+        n1.heartbeatAndSettle({ times: 3 })
+        n1.handle(proposal)
+        network.lose({ to: ["n2"] })
+        n1.handle(transferLeadershipTo("n2"))
+        n1.assertRefusesProposals()
+        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        n1.assertRefusesProposals()
+      })
+    },
+  )
+
+  test(
+    "11f.48",
+    "the other servers still include the leader's name when they refuse proposals",
+    { rules: [47] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { n3 }) => {
+        n1.handle(transferLeadershipTo("n2"))
+        n3.handle(proposal)
+        n3.assertProposalRefused({ leader: "n1" })
+      })
+    },
+  )
+
+  test("11f.60", "during a membership change, the successor must be a voter in both lists", { rules: [45] }, () => {
+    for (const successor of ["n3", "n4"]) {
+      const start = leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"], oldVoters: ["n1", "n2", "n4"] })
+      startingAs(start, (n1) => {
+        n1.handle(transferLeadershipTo(successor))
+        n1.assertDeclined()
+        assertEventualTimeoutNow(n1, { to: [] })
+
+        n1.handle(transferLeadershipTo("n2"))
+        n1.assertNotDeclined()
+        assertEventualTimeoutNow(n1, { to: ["n2"] })
+      })
+    }
+
+    startingAs(leaderOfCluster({ chapters, servers: 2, oldVoters: ["n1"] }), (n1) => {
+      n1.handle(transferLeadershipTo("n2"))
+      n1.assertDeclined()
+    })
+  })
 })

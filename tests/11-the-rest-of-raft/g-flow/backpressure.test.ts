@@ -5,38 +5,69 @@
  * Most rows start with `log 1 2, replicating n2 n3`: n1 leads in term 6, its log ends at index 3, and entry 3 is in
  * flight to n2 and n3. So the first `propose` appends entry 4. `propose 70000` proposes an entry of 70,000 characters.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertTrue, assertEqual, forSeeds } from "#suite"
 import type { Json } from "../../../projects/03-planning/contract.ts"
-import { logOf } from "../../support/raft/build.ts"
+import { heartbeatTimeout, refusalFrom, successFrom } from "../../support/inputs.ts"
+import { compacted, logOf } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { sizeOf } from "../support/rows/claim-builders.ts"
 import { FullCluster } from "../support/clusters/full-cluster.ts"
-import { commandOfLength, handleText } from "../support/rows/notation.ts"
-import { checkInterleavings } from "../support/random-walks/interleavings.ts"
-import { project, stepWith } from "../support/project.ts"
-import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
-import { rowsWith } from "../support/rows/rows.ts"
-import { clusterWithLeader, savedStateWith, clusterFromText } from "../support/clusters/initial-states.ts"
-import { sizeTo } from "../support/flow/sizes.ts"
+import { clusterWithLeader, savedStateWith } from "../support/clusters/initial-states.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { busyLeader, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
+import { assertCharactersSent, assertLastIndexSent, assertMessagesWithEntries } from "../support/flow/assertions.ts"
+import { commandOfLength, proposalOfLength, sizeOf, sizeTo } from "../support/flow/sizes.ts"
+import { changeMembershipTo, proposal, snapshotResponseFrom } from "../support/inputs.ts"
+import { assertConfigurationsInLog } from "../support/membership/configuration-entries.ts"
+import { project, stepWith } from "../support/project.ts"
+import { checkInterleavings } from "../support/random-walks/interleavings.ts"
+import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
+
+const chapters = ["flow"] as const
 
 group("11g", "Backpressure and message sizes", () => {
-  // The bounds on `charactersSent` are maxInFlight with a margin, since a leader may stop a batch earlier or later.
-  // In 11g.33, the margin is a batch and an entry: 1,048,576 ± (65,536 + 100,000) = 1,214,112 and 883,040.
-  // In 11g.34, it is two batches: 1,048,576 ± 2 × 65,536 = 1,179,648 and 917,504.
-  rowsWith(["flow"])(`
-    11g.17 [rules 50, 54] heartbeats carry no entries, so a server that is down is not sent the same ones again and again
-      voters n1 n2 n3, elected | 80x propose 30000     |
-                               | 100x heartbeatTimeout | messages n2 >= 100, messagesWithEntries n2 = 0
-      log 1 2, replicating n2 n3 | propose 70000 then propose 30000 or propose 70000 then success false |
-                                 | 20x heartbeatTimeout | messages n2 >= 20, messagesWithEntries n2 = 0
-  `)
+  test(
+    "11g.17",
+    "heartbeats carry no entries, so a server that is down is not sent the same ones again and again",
+    { rules: [50, 54] },
+    () => {
+      startingAs(newLeader({ chapters, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(proposalOfLength(30_000), { times: 80 })
+        n1.ignoreResults()
+
+        n1.handle(heartbeatTimeout, { times: 100 })
+        n1.assertAppendEntriesCount({ to: "n2", atLeast: 100 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+      })
+
+      startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+        n1.handle(proposalOfLength(70_000))
+        n1.handle(proposalOfLength(30_000))
+        n1.ignoreResults()
+
+        n1.handle(heartbeatTimeout, { times: 20 })
+        n1.assertAppendEntriesCount({ to: "n2", atLeast: 20 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+      })
+
+      startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+        n1.handle(proposalOfLength(70_000))
+        n1.handle(refusalFrom("n2"))
+        n1.ignoreResults()
+
+        n1.handle(heartbeatTimeout, { times: 20 })
+        n1.assertAppendEntriesCount({ to: "n2", atLeast: 20 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+      })
+    },
+  )
 
   test("11g.18", "every message fits in a frame, however long the entries are", { rules: [54] }, () => {
     assertEqual(project.maxInFlight, 1_048_576, "maxInFlight")
-    const cluster = clusterWithLeader(["flow"])
+    const cluster = clusterWithLeader(chapters)
     for (let i = 0; i < 14; i++) cluster.propose("n1", commandOfLength(500_000))
 
     for (let rounds = 0; rounds < 20; rounds++) {
@@ -64,14 +95,19 @@ group("11g", "Backpressure and message sizes", () => {
 
   test("11g.21", "a message fits in a frame, whichever event makes the leader send it", { rules: [54] }, () => {
     const commands = Array.from({ length: 5 }, () => commandOfLength(900_000))
-    const cluster = clusterFromText(["flow", "snapshots"], "log (5/2), servers 5, elected")
-    for (const event of ["success all, from n2 n3", "success false, from n4"]) handleText(cluster, "n1", event)
+    const cluster = newLeader({
+      chapters: ["flow", "snapshots"],
+      log: compacted({ index: 5, term: 2 }),
+      servers: 5,
+    }).build()
+    for (const id of ["n2", "n3"]) cluster.handle("n1", successFrom(id, { matchIndex: "last" }))
+    cluster.handle("n1", refusalFrom("n4"))
     cluster.heartbeat("n1")
 
     cluster.handle("n1", { type: "proposeAll", commands })
-    for (const event of ["installed, from n4", "success 5, from n4", "success 5, from n5"]) {
-      handleText(cluster, "n1", event)
-    }
+    cluster.handle("n1", snapshotResponseFrom("n4", { installed: true }))
+    cluster.handle("n1", successFrom("n4", { matchIndex: 5 }))
+    cluster.handle("n1", successFrom("n5", { matchIndex: 5 }))
     cluster.heartbeat("n1")
 
     const most = Math.max(...cluster.inFlight.map((message) => ("entries" in message ? message.entries.length : 0)))
@@ -83,46 +119,163 @@ group("11g", "Backpressure and message sizes", () => {
     })
   })
 
-  rowsWith(["flow"])(`
-    11g.33 [rule 55] once maxInFlight characters are in flight, no more are sent
-      log 1 2, replicating n2 n3 | 20x propose 100000 | charactersSent n2 <= 1214112, charactersSent n2 >= 883040
-    11g.34 [rule 55] many small entries are also limited by maxInFlight
-      log 1 2, voters n1 n2 n3, replicating n2 n3 | 700x propose 2000 | charactersSent n2 <= 1179648, charactersSent n2 >= 917504
-    11g.35 [rules 50, 55] a follower that has reached the limit still receives heartbeats, but without entries
-      log 1 2, replicating n2 n3 | 20x propose 100000  |
-                                 | heartbeatTimeout    | messages n2 >= 1, messagesWithEntries n2 = 0
-                                 | 2x heartbeatTimeout | messages n2 >= 2, messagesWithEntries n2 = 0
-    11g.36 [rule 55] a follower that has reached the limit does not slow down the others
-      log 1 2, replicating n2 n3
-        | 20x: propose 100000 then success all, from n3                                | commitIndex 23
-        | propose 100000                                                               | lastIndexSent n3 = 24, messagesWithEntries n2 = 0
-        | propose then heartbeatTimeout then success 24, from n3 then heartbeatTimeout | lastIndexSent n3 = 25
-        | 5x propose 100000                                                            | lastIndexSent n3 = 30
-    11g.37 [rules 53, 55] after an acknowledgement, more entries are sent
-      log 1 2, replicating n2 n3 | 20x propose 100000 | lastIndexSent n2 <= 15
-                                 | success 8          | lastIndexSent n2 >= 17, prevLogIndex n2 <= 19
-                                 | success 18 then success all then 8x propose 100000 | lastIndexSent n2 = 31
-    11g.38 [rules 51, 52, 55] if a follower at the limit received none of the entries, its refusal makes the leader resend them
-      leads 3 | partition n3                    |
-              | 14x: propose 100000 then settle | commitIndex 15
-              | heal then 20x heartbeat         | all lastIndex 15, all commitIndex 15
-  `)
+  test("11g.33", "once maxInFlight characters are in flight, no more are sent", { rules: [55] }, () => {
+    startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+      n1.handle(proposalOfLength(100_000), { times: 20 })
+      assertCharactersSent(n1, { to: "n2", atMost: 1_214_112 })
+      assertCharactersSent(n1, { to: "n2", atLeast: 883_040 })
+    })
+  })
 
-  // The bounds on `charactersSent` are those of 11g.33. The lower one also allows for the 70,000 characters that are in
-  // flight but compacted, which a leader may count, and is rounded down.
-  rowsWith(["flow", "snapshots"])(`
-    11g.39 [rules 54, 55] pipelining works in a compacted log, even if entries in flight were removed
-      log (5/2) 3 4, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 | log (9/6)
-                                       | 3x propose 70000                                       | lastIndexSent n3 = 12
-      log (5/2) 3 4, voters n1 n2 n3, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9 |
-                                                        | 16x propose 100000 | charactersSent n2 <= 1214112, charactersSent n2 >= 800000
-      log (5/2) 3 4, replicating n2 n3 | propose 70000 then success all, from n3 then compact 9                      | log (9/6)
-                                       | 3x propose 70000 then heartbeatTimeout then success 9 then heartbeatTimeout | lastIndexSent n2 = 12
-  `)
+  test("11g.34", "many small entries are also limited by maxInFlight", { rules: [55] }, () => {
+    const start = busyLeader({ chapters, log: logOf(1, 2), voters: ["n1", "n2", "n3"], replicatingTo: ["n2", "n3"] })
+    startingAs(start, (n1) => {
+      n1.handle(proposalOfLength(2000), { times: 700 })
+      assertCharactersSent(n1, { to: "n2", atMost: 1_179_648 })
+      assertCharactersSent(n1, { to: "n2", atLeast: 917_504 })
+    })
+  })
+
+  test(
+    "11g.35",
+    "a follower that has reached the limit still receives heartbeats, but without entries",
+    { rules: [50, 55] },
+    () => {
+      startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+        n1.handle(proposalOfLength(100_000), { times: 20 })
+        n1.ignoreResults()
+
+        n1.handle(heartbeatTimeout)
+        n1.assertAppendEntriesCount({ to: "n2", atLeast: 1 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+
+        n1.handle(heartbeatTimeout, { times: 2 })
+        n1.assertAppendEntriesCount({ to: "n2", atLeast: 2 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+      })
+    },
+  )
+
+  test("11g.36", "a follower that has reached the limit does not slow down the others", { rules: [55] }, () => {
+    startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+      for (let i = 0; i < 20; i++) {
+        n1.handle(proposalOfLength(100_000))
+        n1.handle(successFrom("n3", { matchIndex: "last" }))
+      }
+      n1.assertState({ commitIndex: 23 })
+
+      n1.handle(proposalOfLength(100_000))
+      assertLastIndexSent(n1, { to: "n3", exactly: 24 })
+      assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+
+      n1.handle(proposal)
+      n1.handle(heartbeatTimeout)
+      n1.handle(successFrom("n3", { matchIndex: 24 }))
+      n1.handle(heartbeatTimeout)
+      assertLastIndexSent(n1, { to: "n3", exactly: 25 })
+
+      n1.handle(proposalOfLength(100_000), { times: 5 })
+      assertLastIndexSent(n1, { to: "n3", exactly: 30 })
+    })
+  })
+
+  test("11g.37", "after an acknowledgement, more entries are sent", { rules: [53, 55] }, () => {
+    startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+      n1.handle(proposalOfLength(100_000), { times: 20 })
+      assertLastIndexSent(n1, { to: "n2", atMost: 15 })
+
+      n1.handle(successFrom("n2", { matchIndex: 8 }))
+      assertLastIndexSent(n1, { to: "n2", atLeast: 17 })
+      n1.assertEveryPrevLogIndex({ to: "n2", atMost: 19 })
+
+      n1.handle(successFrom("n2", { matchIndex: 18 }))
+      n1.handle(successFrom("n2", { matchIndex: "last" }))
+      n1.handle(proposalOfLength(100_000), { times: 8 })
+      assertLastIndexSent(n1, { to: "n2", exactly: 31 })
+    })
+  })
+
+  test(
+    "11g.38",
+    "if a follower at the limit received none of the entries, its refusal makes the leader resend them",
+    { rules: [51, 52, 55] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { allServers, network }) => {
+        network.partition("n3")
+        for (let i = 0; i < 14; i++) {
+          n1.handle(proposalOfLength(100_000))
+          network.settle()
+        }
+        n1.assertState({ commitIndex: 15 })
+
+        network.heal()
+        n1.heartbeatAndSettle({ times: 20 })
+        for (const server of allServers) {
+          server.assertLastIndex(15)
+          server.assertState({ commitIndex: 15 })
+        }
+      })
+    },
+  )
+
+  test(
+    "11g.39",
+    "pipelining works in a compacted log, even if entries in flight were removed",
+    { rules: [54, 55] },
+    () => {
+      // The bounds on `charactersSent` are those of 11g.33. The lower one also allows for the 70,000 characters that are in
+      // flight but compacted, which a leader may count, and is rounded down.
+      const start = busyLeader({
+        chapters: ["flow", "snapshots"],
+        log: compacted({ index: 5, term: 2 }, 3, 4),
+        replicatingTo: ["n2", "n3"],
+        currentTerm: 6,
+      })
+      startingAs(start, (n1) => {
+        n1.handle(proposalOfLength(70_000))
+        n1.handle(successFrom("n3", { matchIndex: "last" }))
+        n1.compact({ upTo: 9 })
+        n1.assertState({ log: compacted({ index: 9, term: 6 }) })
+
+        n1.handle(proposalOfLength(70_000), { times: 3 })
+        assertLastIndexSent(n1, { to: "n3", exactly: 12 })
+      })
+
+      const secondStart = busyLeader({
+        chapters: ["flow", "snapshots"],
+        log: compacted({ index: 5, term: 2 }, 3, 4),
+        voters: ["n1", "n2", "n3"],
+        replicatingTo: ["n2", "n3"],
+      })
+      startingAs(secondStart, (n1) => {
+        n1.handle(proposalOfLength(70_000))
+        n1.handle(successFrom("n3", { matchIndex: "last" }))
+        n1.compact({ upTo: 9 })
+        n1.ignoreResults()
+
+        n1.handle(proposalOfLength(100_000), { times: 16 })
+        assertCharactersSent(n1, { to: "n2", atMost: 1_214_112 })
+        assertCharactersSent(n1, { to: "n2", atLeast: 800_000 })
+      })
+
+      startingAs(start, (n1) => {
+        n1.handle(proposalOfLength(70_000))
+        n1.handle(successFrom("n3", { matchIndex: "last" }))
+        n1.compact({ upTo: 9 })
+        n1.assertState({ log: compacted({ index: 9, term: 6 }) })
+
+        n1.handle(proposalOfLength(70_000), { times: 3 })
+        n1.handle(heartbeatTimeout)
+        n1.handle(successFrom("n2", { matchIndex: 9 }))
+        n1.handle(heartbeatTimeout)
+        assertLastIndexSent(n1, { to: "n2", exactly: 12 })
+      })
+    },
+  )
 
   test("11g.40", "sizes are in characters of JSON, whatever the commands are", { rules: [54, 55] }, () => {
     for (const [description, command] of Object.entries(commandsOf(40_000))) {
-      const cluster = clusterFromText(["flow"], "log 1 2, replicating n2 n3")
+      const cluster = busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }).build()
       const propose = (count: number) => {
         const steps = Array.from({ length: count }, () => cluster.propose("n1", command))
         return sizeTo("n2", steps)
@@ -163,7 +316,7 @@ group("11g", "Backpressure and message sizes", () => {
       ] as const
 
       for (const { count, length, least, most } of cases) {
-        const cluster = clusterFromText(["flow"], "log 1 2, replicating n2 n3")
+        const cluster = busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }).build()
         const commands = Array.from({ length: count }, () => commandOfLength(length))
         const size = sizeTo("n2", [cluster.handle("n1", { type: "proposeAll", commands })])
         const scenario = `one entry is in flight to n2; a proposeAll appends ${count} entries of ${length} characters`
@@ -218,14 +371,25 @@ group("11g", "Backpressure and message sizes", () => {
     },
   )
 
-  // 1,004,112 is the upper bound of 11g.33, less the 3 × 70,000 characters that are already in flight to n4.
-  rowsWith(["flow", "membership"])(`
-    11g.43 [rules 54, 55] a server that is not yet a voter is treated like any other follower
-      leads 5, voters n1 n2 n3 or leads 5, voters n1
-        | partition n5 then changeMembership n1 n4 n5 then 6x heartbeat | configurations 0, n4 lastIndex 2
-        | 3x propose 70000                                              | lastIndexSent n4 = 5
-        | 20x propose 100000 then 3x heartbeatTimeout                   | charactersSent n4 <= 1004112
-  `)
+  test("11g.43", "a server that is not yet a voter is treated like any other follower", { rules: [54, 55] }, () => {
+    // 1,004,112 is the upper bound of 11g.33, less the 3 × 70,000 characters that are already in flight to n4.
+    for (const voters of [["n1", "n2", "n3"], ["n1"]]) {
+      startingAs(leaderOfCluster({ chapters: ["flow", "membership"], servers: 5, voters }), (n1, { n4, network }) => {
+        network.partition("n5")
+        n1.handle(changeMembershipTo(["n1", "n4", "n5"]))
+        n1.heartbeatAndSettle({ times: 6 })
+        assertConfigurationsInLog(n1, { count: 0 })
+        n4.assertLastIndex(2)
+
+        n1.handle(proposalOfLength(70_000), { times: 3 })
+        assertLastIndexSent(n1, { to: "n4", exactly: 5 })
+
+        n1.handle(proposalOfLength(100_000), { times: 20 })
+        n1.handle(heartbeatTimeout, { times: 3 })
+        assertCharactersSent(n1, { to: "n4", atMost: 1_004_112 })
+      })
+    }
+  })
 
   test(
     "11g.45",

@@ -1,15 +1,16 @@
 /**
  * Tests the limits of flow control (chapter 7) at their edges: `maxInFlight` (1,048,576 characters per follower), and
  * the longest message (4,194,304 characters).
- *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
  */
 import { test, group, assertTrue, assertEqual } from "#suite"
 import type { AppendEntries, Index } from "../../../projects/03-planning/contract.ts"
-import { successReply, sentOfType } from "../../support/raft/build.ts"
+import { successFrom } from "../../support/inputs.ts"
+import { logOf, sentOfType, successReply } from "../../support/raft/build.ts"
 import { lastIndex } from "../../support/reference.ts"
-import { commandOfLength, handleText } from "../support/rows/notation.ts"
-import { clusterFromText } from "../support/clusters/initial-states.ts"
+import { busyLeader } from "../support/driver/starts.ts"
+import { commandOfLength } from "../support/flow/sizes.ts"
+
+const chapters = ["flow"] as const
 
 const lastIndexIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
 
@@ -28,8 +29,13 @@ group("11g", "Backpressure and message sizes", () => {
       // Each list of commands is just over a message's limit of 4,194,304 characters: 5 × 839,000 = 4,195,000, and
       // 900,000 + 6 × 549,200 = 4,195,200, since JSON needs six characters for a control character.
       for (const commands of [copies(5, "x".repeat(839_000)), ["x".repeat(900_000), "\u0001".repeat(549_200)]]) {
-        const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
-        handleText(cluster, "n1", "success all, from n2 n3")
+        const cluster = busyLeader({
+          chapters,
+          log: logOf(1, 2),
+          voters: ["n1", "n2", "n3"],
+          replicatingTo: ["n2", "n3"],
+        }).build()
+        for (const id of ["n2", "n3"]) cluster.handle("n1", successFrom(id, { matchIndex: "last" }))
         const effects = [...cluster.handle("n1", { type: "proposeAll", commands })]
         const end = lastIndex(cluster.node("n1").log)
         const scenario = `nothing is in flight; a proposeAll appends ${commands.length} entries, with a little over 4,194,304 characters`
@@ -64,8 +70,13 @@ group("11g", "Backpressure and message sizes", () => {
     "if the entries for one follower do not fit in one message, the others are not sent anything twice",
     { rules: [54] },
     () => {
-      const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2 n3, replicating n2 n3")
-      handleText(cluster, "n1", "success all, from n2")
+      const cluster = busyLeader({
+        chapters,
+        log: logOf(1, 2),
+        voters: ["n1", "n2", "n3"],
+        replicatingTo: ["n2", "n3"],
+      }).build()
+      cluster.handle("n1", successFrom("n2", { matchIndex: "last" }))
       const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
       const later = cluster.handle(
         "n1",
@@ -80,7 +91,7 @@ group("11g", "Backpressure and message sizes", () => {
   )
 
   test("11g.44", "thousands of tiny entries are also limited by maxInFlight", { rules: [55] }, () => {
-    const cluster = clusterFromText(["flow"], "log 1 2, voters n1 n2, replicating n2")
+    const cluster = busyLeader({ chapters, log: logOf(1, 2), voters: ["n1", "n2"], replicatingTo: ["n2"] }).build()
     const commands = copies(500, commandOfLength(130))
     const effects = Array.from({ length: 19 }, () => cluster.handle("n1", { type: "proposeAll", commands }))
 

@@ -3,91 +3,321 @@
  * AppendEntries without entries ("probes"), until it knows where the logs match. In the replicate state, it sends
  * entries without waiting for replies.
  *
- * The notation of the rows is explained in `../support/rows/rows.ts`.
+ * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
+ * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
-import { group } from "#suite"
-import { rowsWith } from "../support/rows/rows.ts"
+import { group, test } from "#suite"
+import { appendEntriesFrom, heartbeatTimeout, refusalFrom, successFrom } from "../../support/inputs.ts"
+import { compacted, entries, logOf } from "../../support/raft/build.ts"
+import { startingAs } from "../support/driver/driver.ts"
+import { busyLeader, follower, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
+import { assertLastIndexSent, assertMessagesWithEntries } from "../support/flow/assertions.ts"
+import { proposalOfLength } from "../support/flow/sizes.ts"
+import { changeMembershipTo, proposal } from "../support/inputs.ts"
+
+const chapters = ["flow"] as const
 
 group("11g", "The probe and replicate states", () => {
-  rowsWith(["flow"])(`
-    11g.1 [rule 50] a leader sends each follower a heartbeat
-      log 1 2, elected   | heartbeatTimeout | AppendEntries to n2 n3 term 6 prevLogIndex 2 prevLogTerm 2
-                         | heartbeatTimeout | AppendEntries to n2 n3 term 6 prevLogIndex 2 prevLogTerm 2
-      log (5/2), elected | heartbeatTimeout | AppendEntries to n2 n3 prevLogIndex 5 prevLogTerm 2
-    11g.2 [rule 50] other servers send no heartbeats
-      log 1 2          | heartbeatTimeout | effects none
-      log 1 2, elected | deposed          |
-                       | heartbeatTimeout | effects none
-    11g.3 [rule 51] after each refusal, the leader goes back by one entry and probes immediately
-      log 1 2 2 3, elected | success false    | AppendEntries to n2 prevLogIndex 3 prevLogTerm 2, messages n2 = 1, messagesWithEntries n2 = 0
-                           | success false    | AppendEntries to n2 prevLogIndex 2 prevLogTerm 2
-                           | heartbeatTimeout | prevLogIndex n2 = 2, prevLogIndex n3 = 4
-    11g.4 [rules 52, 53] \`nextIndex\` stays above \`matchIndex\`
-      log 1 2 2, elected | success false    |
-                         | success 3        | nextIndex n2=4 n3=4
-                         | success false    | nextIndex n2=4 n3=4
-    11g.5 [rule 51] only a leader reacts to a reply, and only if it is from a follower
-      log 1 2, elected   | success false, from n9 or success 2, from n9 | effects none, peers n2 n3
-      log 1 2 2, elected | deposed                                      |
-                         | success false                                | effects none
-    11g.6 [rules 50, 51] a follower that needs compacted entries is sent no AppendEntries
-      log (5/2) 3, elected | success false                       | AppendEntries to n2 prevLogIndex 5 prevLogTerm 2
-                           | success false then heartbeatTimeout | messages n2 = 0, messages n3 >= 1
-      log (1/2), elected   | success false then heartbeatTimeout | messages n2 = 0, messages n3 >= 1
-    11g.7 [rules 51, 52] while a follower is in the probe state, only the refusal of the current probe counts
-      log 1 2 2 3 3, elected | success false, refusedIndex 5    | nextIndex n2=5 n3=6
-                             | 3x success false, refusedIndex 5 | effects none, nextIndex n2=5 n3=6
-                             | success false, refusedIndex 3    | effects none, nextIndex n2=5 n3=6
-                             | success false, refusedIndex 4    | nextIndex n2=4 n3=6
-  `)
+  test("11g.1", "a leader sends each follower a heartbeat", { rules: [50] }, () => {
+    startingAs(newLeader({ chapters, log: logOf(1, 2), currentTerm: 6 }), (n1) => {
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("AppendEntries", { to: ["n2", "n3"], term: 6, prevLogIndex: 2, prevLogTerm: 2 })
 
-  rowsWith(["flow", "backtracking"])(`
-    11g.8 [rule 52] chapter 2 does not see a stale refusal
-      log 1 2 2 3 3, elected | success false, refusedIndex 4, conflict 2/null | effects none, nextIndex n2=6 n3=6
-  `)
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("AppendEntries", { to: ["n2", "n3"], term: 6, prevLogIndex: 2, prevLogTerm: 2 })
+    })
 
-  rowsWith(["flow"])(`
-    11g.25 [rules 53, 54] a follower with nothing in flight is sent a new entry immediately, and only once
-      log 1 2, elected         | success 2, from n2 n3 |
-                               | propose               | lastIndexSent n2 = 3, messagesWithEntries n2 = 1, lastIndexSent n3 = 3, messagesWithEntries n3 = 1
-      voters n1 n2 n3, elected | success 0 then propose | lastIndexSent n2 = 1, messagesWithEntries n3 = 0
-    11g.26 [rule 54] after a follower has acknowledged everything, it is sent the entries that have waited, in one message
-      log 1 2, voters n1 n2 n3, replicating n2 n3 | 99x propose |
-                                                  | success 3   | lastIndexSent n2 = 102, messagesWithEntries n2 = 1
-    11g.27 [rules 50, 51, 53, 54] a heartbeat starts after the entries in flight, so a follower that has missed them refuses it
-      log 1 2, replicating n2 | heartbeatTimeout | prevLogIndex n2 = 3, prevLogIndex n3 = 2
-                              | success 2        |
-                              | heartbeatTimeout | prevLogIndex n2 = 3
-                              | success false    | AppendEntries to n2 prevLogIndex 2, messagesWithEntries n2 = 0
-                              | success 2        | lastIndexSent n2 = 3
-    11g.28 [rules 50, 54] messages tell the followers what is committed, and only a leader sends entries
-      log 1 2, replicating n2 n3 | success 3        | commitIndex 3
-                                 | heartbeatTimeout | AppendEntries to n2 n3 leaderCommit 3
-                                 | propose          | AppendEntries to n2 leaderCommit 3
-      log 1 2, elected | success 2                                              |
-                       | AppendEntries, from n3, term 7, prevLog 2/2, entries 7 | no AppendEntries
-    11g.29 [rules 50, 51, 53, 54] a follower that was cut off catches up
-      leads 3 | partition n3            |
-              | 3x: propose then settle | commitIndex 4
-              | heal then 3x heartbeat  | all lastIndex 4, all commitIndex 4
-  `)
+    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 2 }) }), (n1) => {
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("AppendEntries", { to: ["n2", "n3"], prevLogIndex: 5, prevLogTerm: 2 })
+    })
+  })
 
-  rowsWith(["flow", "membership"])(`
-    11g.30 [rules 50, 54] a server that is not yet a voter also gets heartbeats
-      leads 4, voters n1 n2 n3 | changeMembership n1 n2 n4 |
-                               | heartbeatTimeout          | messages n4 >= 1
-  `)
+  test("11g.2", "other servers send no heartbeats", { rules: [50] }, () => {
+    startingAs(follower({ chapters, log: logOf(1, 2) }), (n1) => {
+      n1.handle(heartbeatTimeout)
+      n1.assertNoEffects()
+    })
 
-  rowsWith(["flow"])(`
-    11g.31 [rules 52, 54] a refusal of what has been acknowledged since leaves the follower in the replicate state
-      log 1 2, replicating n2 n3 | success false, refusedIndex 2 or success false, refusedIndex 1 | effects none
-                                 | propose 70000                                                  | lastIndexSent n2 = 4
-    11g.32 [rules 53, 54] only a success for the current probe puts a follower in the replicate state
-      log 1 2 2, elected | propose 70000 then success 2                | messagesWithEntries n2 = 0
-                         | success 3                                   | lastIndexSent n2 = 4
-                         | 3x propose 70000 then 3x success false      | nextIndex n2=5 n3=4
-                         | success 5 then success 6 then propose 70000 | messagesWithEntries n2 = 0
-                         | success 7 then heartbeatTimeout             | messagesWithEntries n2 = 0
-                         | success 7                                   | lastIndexSent n2 = 8
-  `)
+    startingAs(newLeader({ chapters, log: logOf(1, 2) }), (n1) => {
+      n1.learnOfNewerTerm()
+      n1.ignoreResults()
+
+      n1.handle(heartbeatTimeout)
+      n1.assertNoEffects()
+    })
+  })
+
+  test("11g.3", "after each refusal, the leader goes back by one entry and probes immediately", { rules: [51] }, () => {
+    startingAs(newLeader({ chapters, log: logOf(1, 2, 2, 3) }), (n1) => {
+      n1.handle(refusalFrom("n2"))
+      n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 3, prevLogTerm: 2 })
+      n1.assertAppendEntriesCount({ to: "n2", exactly: 1 })
+      assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+
+      n1.handle(refusalFrom("n2"))
+      n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 2, prevLogTerm: 2 })
+
+      n1.handle(heartbeatTimeout)
+      n1.assertEveryPrevLogIndex({ to: "n2", exactly: 2 })
+      n1.assertEveryPrevLogIndex({ to: "n3", exactly: 4 })
+    })
+  })
+
+  test("11g.4", "`nextIndex` stays above `matchIndex`", { rules: [52, 53] }, () => {
+    startingAs(newLeader({ chapters, log: logOf(1, 2, 2) }), (n1) => {
+      n1.handle(refusalFrom("n2"))
+      n1.handle(successFrom("n2", { matchIndex: 3 }))
+      n1.assertState({ nextIndex: { n2: 4, n3: 4 } })
+
+      n1.handle(refusalFrom("n2"))
+      n1.assertState({ nextIndex: { n2: 4, n3: 4 } })
+    })
+  })
+
+  test("11g.5", "only a leader reacts to a reply, and only if it is from a follower", { rules: [51] }, () => {
+    for (const reply of [refusalFrom("n9"), successFrom("n9", { matchIndex: 2 })]) {
+      startingAs(newLeader({ chapters, log: logOf(1, 2) }), (n1) => {
+        n1.handle(reply)
+        n1.assertNoEffects()
+        n1.assertPeers(["n2", "n3"])
+      })
+    }
+
+    startingAs(newLeader({ chapters, log: logOf(1, 2, 2) }), (n1) => {
+      n1.learnOfNewerTerm()
+      n1.ignoreResults()
+
+      n1.handle(refusalFrom("n2"))
+      n1.assertNoEffects()
+    })
+  })
+
+  test("11g.6", "a follower that needs compacted entries is sent no AppendEntries", { rules: [50, 51] }, () => {
+    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 2 }, 3) }), (n1) => {
+      n1.handle(refusalFrom("n2"))
+      n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 5, prevLogTerm: 2 })
+
+      n1.handle(refusalFrom("n2"))
+      n1.handle(heartbeatTimeout)
+      n1.assertAppendEntriesCount({ to: "n2", exactly: 0 })
+      n1.assertAppendEntriesCount({ to: "n3", atLeast: 1 })
+    })
+
+    startingAs(newLeader({ chapters, log: compacted({ index: 1, term: 2 }) }), (n1) => {
+      n1.handle(refusalFrom("n2"))
+      n1.handle(heartbeatTimeout)
+      n1.assertAppendEntriesCount({ to: "n2", exactly: 0 })
+      n1.assertAppendEntriesCount({ to: "n3", atLeast: 1 })
+    })
+  })
+
+  test(
+    "11g.7",
+    "while a follower is in the probe state, only the refusal of the current probe counts",
+    { rules: [51, 52] },
+    () => {
+      startingAs(newLeader({ chapters, log: logOf(1, 2, 2, 3, 3) }), (n1) => {
+        n1.handle(refusalFrom("n2", { refusedIndex: 5 }))
+        n1.assertState({ nextIndex: { n2: 5, n3: 6 } })
+
+        n1.handle(refusalFrom("n2", { refusedIndex: 5 }), { times: 3 })
+        n1.assertNoEffects()
+        n1.assertState({ nextIndex: { n2: 5, n3: 6 } })
+
+        n1.handle(refusalFrom("n2", { refusedIndex: 3 }))
+        n1.assertNoEffects()
+        n1.assertState({ nextIndex: { n2: 5, n3: 6 } })
+
+        n1.handle(refusalFrom("n2", { refusedIndex: 4 }))
+        n1.assertState({ nextIndex: { n2: 4, n3: 6 } })
+      })
+    },
+  )
+
+  test("11g.8", "chapter 2 does not see a stale refusal", { rules: [52] }, () => {
+    startingAs(newLeader({ chapters: ["flow", "backtracking"], log: logOf(1, 2, 2, 3, 3) }), (n1) => {
+      n1.handle(refusalFrom("n2", { refusedIndex: 4, conflict: { index: 2, term: null } }))
+      n1.assertNoEffects()
+      n1.assertState({ nextIndex: { n2: 6, n3: 6 } })
+    })
+  })
+
+  test(
+    "11g.25",
+    "a follower with nothing in flight is sent a new entry immediately, and only once",
+    { rules: [53, 54] },
+    () => {
+      startingAs(newLeader({ chapters, log: logOf(1, 2) }), (n1) => {
+        for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 2 }))
+        n1.ignoreResults()
+
+        n1.handle(proposal)
+        assertLastIndexSent(n1, { to: "n2", exactly: 3 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 1 })
+        assertLastIndexSent(n1, { to: "n3", exactly: 3 })
+        assertMessagesWithEntries(n1, { to: "n3", exactly: 1 })
+      })
+
+      startingAs(newLeader({ chapters, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(successFrom("n2", { matchIndex: 0 }))
+        n1.handle(proposal)
+        assertLastIndexSent(n1, { to: "n2", exactly: 1 })
+        assertMessagesWithEntries(n1, { to: "n3", exactly: 0 })
+      })
+    },
+  )
+
+  test(
+    "11g.26",
+    "after a follower has acknowledged everything, it is sent the entries that have waited, in one message",
+    { rules: [54] },
+    () => {
+      const start = busyLeader({ chapters, log: logOf(1, 2), voters: ["n1", "n2", "n3"], replicatingTo: ["n2", "n3"] })
+      startingAs(start, (n1) => {
+        n1.handle(proposal, { times: 99 })
+        n1.ignoreResults()
+
+        n1.handle(successFrom("n2", { matchIndex: 3 }))
+        assertLastIndexSent(n1, { to: "n2", exactly: 102 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 1 })
+      })
+    },
+  )
+
+  test(
+    "11g.27",
+    "a heartbeat starts after the entries in flight, so a follower that has missed them refuses it",
+    { rules: [50, 51, 53, 54] },
+    () => {
+      startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2"] }), (n1) => {
+        n1.handle(heartbeatTimeout)
+        n1.assertEveryPrevLogIndex({ to: "n2", exactly: 3 })
+        n1.assertEveryPrevLogIndex({ to: "n3", exactly: 2 })
+
+        n1.handle(successFrom("n2", { matchIndex: 2 }))
+        n1.ignoreResults()
+
+        n1.handle(heartbeatTimeout)
+        n1.assertEveryPrevLogIndex({ to: "n2", exactly: 3 })
+
+        n1.handle(refusalFrom("n2"))
+        n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 2 })
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+
+        n1.handle(successFrom("n2", { matchIndex: 2 }))
+        assertLastIndexSent(n1, { to: "n2", exactly: 3 })
+      })
+    },
+  )
+
+  test(
+    "11g.28",
+    "messages tell the followers what is committed, and only a leader sends entries",
+    { rules: [50, 54] },
+    () => {
+      startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+        n1.handle(successFrom("n2", { matchIndex: 3 }))
+        n1.assertState({ commitIndex: 3 })
+
+        n1.handle(heartbeatTimeout)
+        n1.assertSent("AppendEntries", { to: ["n2", "n3"], leaderCommit: 3 })
+
+        n1.handle(proposal)
+        n1.assertSent("AppendEntries", { to: ["n2"], leaderCommit: 3 })
+      })
+
+      startingAs(newLeader({ chapters, log: logOf(1, 2), currentTerm: 6 }), (n1) => {
+        n1.handle(successFrom("n2", { matchIndex: 2 }))
+        n1.ignoreResults()
+
+        n1.handle(
+          appendEntriesFrom("n3", {
+            term: 7,
+            prevLogIndex: 2,
+            prevLogTerm: 2,
+            entries: entries({ firstIndex: 3, terms: [7] }),
+          }),
+        )
+        n1.assertNotSent("AppendEntries")
+      })
+    },
+  )
+
+  test("11g.29", "a follower that was cut off catches up", { rules: [50, 51, 53, 54] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { allServers, network }) => {
+      network.partition("n3")
+      for (let i = 0; i < 3; i++) {
+        n1.handle(proposal)
+        network.settle()
+      }
+      n1.assertState({ commitIndex: 4 })
+
+      network.heal()
+      n1.heartbeatAndSettle({ times: 3 })
+      for (const server of allServers) {
+        server.assertLastIndex(4)
+        server.assertState({ commitIndex: 4 })
+      }
+    })
+  })
+
+  test("11g.30", "a server that is not yet a voter also gets heartbeats", { rules: [50, 54] }, () => {
+    startingAs(leaderOfCluster({ chapters: ["flow", "membership"], servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
+      n1.handle(changeMembershipTo(["n1", "n2", "n4"]))
+      n1.ignoreResults()
+
+      n1.handle(heartbeatTimeout)
+      n1.assertAppendEntriesCount({ to: "n4", atLeast: 1 })
+    })
+  })
+
+  test(
+    "11g.31",
+    "a refusal of what has been acknowledged since leaves the follower in the replicate state",
+    { rules: [52, 54] },
+    () => {
+      for (const refusedIndex of [2, 1]) {
+        startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+          n1.handle(refusalFrom("n2", { refusedIndex }))
+          n1.assertNoEffects()
+
+          n1.handle(proposalOfLength(70_000))
+          assertLastIndexSent(n1, { to: "n2", exactly: 4 })
+        })
+      }
+    },
+  )
+
+  test(
+    "11g.32",
+    "only a success for the current probe puts a follower in the replicate state",
+    { rules: [53, 54] },
+    () => {
+      startingAs(newLeader({ chapters, log: logOf(1, 2, 2) }), (n1) => {
+        n1.handle(proposalOfLength(70_000))
+        n1.handle(successFrom("n2", { matchIndex: 2 }))
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+
+        n1.handle(successFrom("n2", { matchIndex: 3 }))
+        assertLastIndexSent(n1, { to: "n2", exactly: 4 })
+
+        n1.handle(proposalOfLength(70_000), { times: 3 })
+        n1.handle(refusalFrom("n2"), { times: 3 })
+        n1.assertState({ nextIndex: { n2: 5, n3: 4 } })
+
+        n1.handle(successFrom("n2", { matchIndex: 5 }))
+        n1.handle(successFrom("n2", { matchIndex: 6 }))
+        n1.handle(proposalOfLength(70_000))
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+
+        n1.handle(successFrom("n2", { matchIndex: 7 }))
+        n1.handle(heartbeatTimeout)
+        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+
+        n1.handle(successFrom("n2", { matchIndex: 7 }))
+        assertLastIndexSent(n1, { to: "n2", exactly: 8 })
+      })
+    },
+  )
 })

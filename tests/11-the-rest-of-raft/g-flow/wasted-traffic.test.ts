@@ -7,56 +7,10 @@ import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { servers } from "../../support/raft/build.ts"
 import { termAt } from "../../support/reference.ts"
-import { unreliableReplies, estimateSize, SlowLinks } from "../support/clusters/slow-links.ts"
+import { estimateSize, SlowLinks, unreliableReplies } from "../support/clusters/slow-links.ts"
 
 const commands = ({ count, length = 20_000 }: { count: number; length?: number }): readonly string[] =>
   Array<string>(count).fill("x".repeat(length))
-
-/**
- * Checks the time and cost of catching up, with and without fast backtracking, on a slow link and on a fast one.
- * `prepare` returns a cluster in which the server `id` is behind.
- */
-function checkCatchUp(
-  variation: string,
-  prepare: (chapters: readonly Chapter[]) => SlowLinks,
-  { leader = "n1", id = "n3", deliveryDelays = (): readonly number[] => [0] }: CatchUpOptions = {},
-): void {
-  for (const chapters of [["flow"], ["flow", "backtracking"]] as const) {
-    for (const speed of [500_000, 20_000_000]) {
-      const cluster = prepare(chapters)
-      cluster.speed = speed
-      cluster.deliveryDelays = deliveryDelays
-
-      const lacking = () =>
-        cluster.node(leader).log.entries.filter(({ term }, i) => termAt(cluster.node(id).log, i + 1) !== term)
-      const scenario = `with the chapters ${chapters.join(" and ")}: ${variation}`
-      cluster.assertCatchUp(id, estimateSize(lacking()), scenario, () => lacking().length === 0)
-    }
-  }
-}
-
-interface CatchUpOptions {
-  readonly leader?: ServerId
-  readonly id?: ServerId
-  /** The delay of each copy of a message that arrives. Default: one copy, without delay. */
-  readonly deliveryDelays?: SlowLinks["deliveryDelays"]
-}
-
-/** A cluster whose three servers share 2 MB of entries, so that a leader that goes back too far sends much more. */
-function withSharedLog(chapters: readonly Chapter[]): SlowLinks {
-  const cluster = new SlowLinks(chapters)
-  cluster.write("n1", commands({ count: 20, length: 100_000 }))
-  return cluster
-}
-
-/** A cluster in which n3 has missed some commands, and messages for it have queued up. */
-function withAbsentN3(chapters: readonly Chapter[], missed = commands({ count: 60 })): SlowLinks {
-  const cluster = withSharedLog(chapters)
-  cluster.write("n1", missed, ["n3"]) // n3 is cut off meanwhile
-  cluster.hold("n3")
-  cluster.run(5_000)
-  return cluster
-}
 
 const absence = "n3 misses some entries, and 100 heartbeats queue up for it; then it returns"
 const rules = [50, 51, 52, 53, 54, 55]
@@ -119,3 +73,49 @@ group("11g", "Wasted traffic", { timeFactor: 5 }, () => {
     }
   })
 })
+
+/**
+ * Checks the time and cost of catching up, with and without fast backtracking, on a slow link and on a fast one.
+ * `prepare` returns a cluster in which the server `id` is behind.
+ */
+function checkCatchUp(
+  variation: string,
+  prepare: (chapters: readonly Chapter[]) => SlowLinks,
+  { leader = "n1", id = "n3", deliveryDelays = (): readonly number[] => [0] }: CatchUpOptions = {},
+): void {
+  for (const chapters of [["flow"], ["flow", "backtracking"]] as const) {
+    for (const speed of [500_000, 20_000_000]) {
+      const cluster = prepare(chapters)
+      cluster.speed = speed
+      cluster.deliveryDelays = deliveryDelays
+
+      const lacking = () =>
+        cluster.node(leader).log.entries.filter(({ term }, i) => termAt(cluster.node(id).log, i + 1) !== term)
+      const scenario = `with the chapters ${chapters.join(" and ")}: ${variation}`
+      cluster.assertCatchUp(id, estimateSize(lacking()), scenario, () => lacking().length === 0)
+    }
+  }
+}
+
+interface CatchUpOptions {
+  readonly leader?: ServerId
+  readonly id?: ServerId
+  /** The delay of each copy of a message that arrives. Default: one copy, without delay. */
+  readonly deliveryDelays?: SlowLinks["deliveryDelays"]
+}
+
+/** A cluster whose three servers share 2 MB of entries, so that a leader that goes back too far sends much more. */
+function withSharedLog(chapters: readonly Chapter[]): SlowLinks {
+  const cluster = new SlowLinks(chapters)
+  cluster.write("n1", commands({ count: 20, length: 100_000 }))
+  return cluster
+}
+
+/** A cluster in which n3 has missed some commands, and messages for it have queued up. */
+function withAbsentN3(chapters: readonly Chapter[], missed = commands({ count: 60 })): SlowLinks {
+  const cluster = withSharedLog(chapters)
+  cluster.write("n1", missed, ["n3"]) // n3 is cut off meanwhile
+  cluster.hold("n3")
+  cluster.run(5_000)
+  return cluster
+}

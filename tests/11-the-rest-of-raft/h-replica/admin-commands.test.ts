@@ -6,8 +6,6 @@
  */
 import { test, forSeeds, group, assertTrue, assertEqual, show } from "#suite"
 import { Random } from "../../../workshop/lib/random.ts"
-import { servers } from "../../support/raft/build.ts"
-import { lastIndex } from "../../support/reference.ts"
 import {
   appendEntriesFrom,
   electionTimeout,
@@ -19,23 +17,23 @@ import {
   successFrom,
   voteFrom,
 } from "../../support/inputs.ts"
+import { servers } from "../../support/raft/build.ts"
+import { lastIndex } from "../../support/reference.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { addresses, open } from "../../support/store/requests.ts"
 import { integer } from "../../support/store/values.ts"
+import { configurationsIn } from "../support/configurations.ts"
 import {
-  type TestInput,
   changeMembershipTo,
   confirmResponseFrom,
-  formatBatch,
-  formatInput,
   minimumElectionTimeout,
   preVoteFrom,
   snapshotResponseFrom,
   transferLeadershipTo,
-} from "../support/replica/inputs.ts"
-import { TestReplica, leaderOfThree } from "../support/replica/replicas.ts"
+} from "../support/inputs.ts"
+import { formatBatch, formatInput, type TestInput } from "../support/replica/inputs.ts"
+import { leaderOfThree, TestReplica } from "../support/replica/replicas.ts"
 import { compactedAfter, sessionRequests, snapshotOf } from "../support/replica/snapshot-source.ts"
-import { configurationsIn } from "../support/configurations.ts"
 
 group("11h", "Admin commands", () => {
   test("11h.43", "clients are redirected to a leader even if it is not one of the voters", { rules: [58, 60] }, () => {

@@ -8,7 +8,7 @@ import { appendEntriesFrom, giveUp, heartbeatTimeout, request, successFrom } fro
 import { errorWith } from "../../support/replica/replies.ts"
 import { once, open } from "../../support/store/requests.ts"
 import { array, bulk, integer, nothing, ok } from "../../support/store/values.ts"
-import { confirmResponseFrom } from "../support/replica/inputs.ts"
+import { confirmResponseFrom } from "../support/inputs.ts"
 import { leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
 
 group("11h", "Reads", () => {

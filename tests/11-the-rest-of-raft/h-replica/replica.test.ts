@@ -6,7 +6,6 @@
  */
 import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { servers } from "../../support/raft/build.ts"
 import {
   appendEntriesFrom,
   electionTimeout,
@@ -17,12 +16,13 @@ import {
   requestVoteFrom,
   successFrom,
 } from "../../support/inputs.ts"
+import { servers } from "../../support/raft/build.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
 import { once, open } from "../../support/store/requests.ts"
-import { integer, bulk, ok } from "../../support/store/values.ts"
+import { bulk, integer, ok } from "../../support/store/values.ts"
+import { changeMembershipTo, transferLeadershipTo } from "../support/inputs.ts"
 import { project } from "../support/project.ts"
-import { changeMembershipTo, transferLeadershipTo } from "../support/replica/inputs.ts"
-import { TestReplica, leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
+import { leaderOfThree, soleLeader, TestReplica } from "../support/replica/replicas.ts"
 import { compactedAfter, sessionRequests } from "../support/replica/snapshot-source.ts"
 
 group("11h", "The replica", () => {

@@ -7,8 +7,6 @@
 import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { Request } from "../../../projects/10-the-system/contract.ts"
 import type { FullInput } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { mixedTexts } from "../../support/mixed-sizes.ts"
-import { servers } from "../../support/raft/build.ts"
 import {
   appendEntriesFrom,
   electionTimeout,
@@ -20,13 +18,15 @@ import {
   successFrom,
   voteFrom,
 } from "../../support/inputs.ts"
+import { mixedTexts } from "../../support/mixed-sizes.ts"
+import { servers } from "../../support/raft/build.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
-import { addresses, plain, open } from "../../support/store/requests.ts"
+import { addresses, open, plain } from "../../support/store/requests.ts"
 import { integer, nothing, ok } from "../../support/store/values.ts"
-import { project, generousLimits, stepWith } from "../support/project.ts"
-import { transferLeadershipTo } from "../support/replica/inputs.ts"
-import { TestReplica, leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
 import { savedStateWith } from "../support/clusters/initial-states.ts"
+import { transferLeadershipTo } from "../support/inputs.ts"
+import { generousLimits, project, stepWith } from "../support/project.ts"
+import { leaderOfThree, soleLeader, TestReplica } from "../support/replica/replicas.ts"
 
 group("11h", "Requests, as in project 10", () => {
   test(

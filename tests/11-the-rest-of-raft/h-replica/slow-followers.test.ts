@@ -6,19 +6,18 @@
  */
 import { test, group, assertTrue, assertEqual } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { compacted, servers } from "../../support/raft/build.ts"
 import { electionTimeout, heartbeatTimeout, refusalFrom, request, successFrom } from "../../support/inputs.ts"
+import { compacted, servers } from "../../support/raft/build.ts"
+import { savedStateWith } from "../support/clusters/initial-states.ts"
 import { maxChunk } from "../support/clusters/machines.ts"
 import {
-  type TestInput,
   changeMembershipTo,
-  formatBatch,
   minimumElectionTimeout,
   snapshotResponseFrom,
   transferLeadershipTo,
-} from "../support/replica/inputs.ts"
-import { type TestReplica, leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
-import { savedStateWith } from "../support/clusters/initial-states.ts"
+} from "../support/inputs.ts"
+import { formatBatch, type TestInput } from "../support/replica/inputs.ts"
+import { leaderOfThree, soleLeader, type TestReplica } from "../support/replica/replicas.ts"
 
 group("11h", "Followers that are behind", () => {
   test("11h.53", "compaction waits until the follower has been silent for 40 heartbeats", { rules: [65] }, () => {

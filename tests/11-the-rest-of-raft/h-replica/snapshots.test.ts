@@ -7,14 +7,14 @@
 import { test, forSeeds, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { FullInput, FullMessage, FullOutput, FullStep } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
-import { sent, servers } from "../../support/raft/build.ts"
 import { appendEntriesFrom, electionTimeout, giveUp, heartbeatTimeout, request } from "../../support/inputs.ts"
+import { sent, servers } from "../../support/raft/build.ts"
 import { errorWith, formatReply } from "../../support/replica/replies.ts"
 import { once, open, plain } from "../../support/store/requests.ts"
 import { bulk, integer } from "../../support/store/values.ts"
+import { minimumElectionTimeout } from "../support/inputs.ts"
 import { project, stepWith } from "../support/project.ts"
-import { minimumElectionTimeout } from "../support/replica/inputs.ts"
-import { TestReplica, leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
+import { leaderOfThree, soleLeader, TestReplica } from "../support/replica/replicas.ts"
 import { compactedAfter, sessionRequests, snapshotOf } from "../support/replica/snapshot-source.ts"
 
 group("11h", "The replica", () => {

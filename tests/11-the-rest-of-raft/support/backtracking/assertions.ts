@@ -1,12 +1,12 @@
 /** The assertions that only chapter 2 needs. Like a `TestServer`'s own, they are about its recent inputs. */
 import { requireUsage } from "#suite"
 import type { Conflict, Index, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
-import { sent } from "../../../support/raft/build.ts"
 import { requireOnlyFields } from "../../../support/inputs.ts"
+import { sent } from "../../../support/raft/build.ts"
 import { nextAboveMatchClaim } from "../../../support/tables/claims.ts"
 import { appendsTo, boundClaim, claimInWords, prevLogIndexClaim } from "../driver/claims.ts"
-import type { TestServer } from "../driver/driver.ts"
 import type { ClaimSubject } from "../driver/recent-events.ts"
+import { assertionOf, type TestServer } from "../driver/test-server.ts"
 
 interface ExpectedConflict {
   readonly index: Index | { readonly min: Index; readonly max: Index }
@@ -28,9 +28,11 @@ export function assertConflict(server: TestServer, expected: ExpectedConflict): 
   })
 }
 
-export function assertNoConflict(server: TestServer): void {
-  server.check((subject) => ({ label: "conflicts in its replies", got: conflictsIn(subject), expected: [] }))
-}
+export const assertNoConflict = assertionOf((subject) => ({
+  label: "conflicts in its replies",
+  got: conflictsIn(subject),
+  expected: [],
+}))
 
 /** No AppendEntries to that follower starts after the `nextIndex` that the leader had before the recent inputs. */
 export function assertNoAttemptStartsLater(leader: TestServer, options: { readonly to: ServerId }): void {
@@ -53,9 +55,7 @@ export function assertLowestPrevLogIndex(
   })
 }
 
-export function assertNextIndexAboveMatchIndex(leader: TestServer): void {
-  leader.check(({ state }) => nextAboveMatchClaim(state))
-}
+export const assertNextIndexAboveMatchIndex = assertionOf(({ state }) => nextAboveMatchClaim(state))
 
 function conflictsIn({ effects }: ClaimSubject): readonly Conflict[] {
   return sent(effects).flatMap((message) => ("conflict" in message && message.conflict ? [message.conflict] : []))

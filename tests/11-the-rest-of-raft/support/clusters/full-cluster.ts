@@ -1,4 +1,4 @@
-/** The simulated cluster that the rows and random schedules of chapters 2 to 7 run on. */
+/** The simulated cluster that the scenarios and random schedules of chapters 2 to 7 run on. */
 import { fail, lastCall, assertEqual } from "#suite"
 import type { Index, Json, RaftEvent, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type {
@@ -9,13 +9,14 @@ import type {
   FullStep,
   Saved,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { entryAt, type Stepped } from "../../../support/reference.ts"
 import { sent } from "../../../support/raft/build.ts"
+import { entryAt, type Stepped } from "../../../support/reference.ts"
 import { Network } from "../../../support/simulated-cluster/network.ts"
+import { formatFullEvent, formatFullNode, isBasicEvent, isRoutine } from "../format.ts"
+import { completeEvent, type ServerInput } from "../inputs.ts"
+import { project, stepWith } from "../project.ts"
 import type { DiskCluster } from "./disk-cluster.ts"
 import { Machines } from "./machines.ts"
-import { project, stepWith } from "../project.ts"
-import { isBasicEvent, isRoutine, formatFullEvent, formatFullNode } from "../format.ts"
 
 interface ClusterOptions {
   readonly step?: FullStep
@@ -60,8 +61,14 @@ export class FullCluster extends Network<FullNode, FullMessage> {
     return formatFullNode(node)
   }
 
+  /** Fills in the fields of an input that depend on the server that receives it. */
+  eventFor(id: ServerId, input: ServerInput): FullEvent {
+    return completeEvent(input, { node: this.node(id), rounds: this.rounds, machines: this.machines })
+  }
+
   /** Delivers one event to one server. */
-  handle(id: ServerId, event: FullEvent): readonly FullEffect[] {
+  handle(id: ServerId, input: ServerInput): readonly FullEffect[] {
+    const event = this.eventFor(id, input)
     const before = this.node(id)
     const step = this.history.step(before, () => formatFullEvent(event))
 

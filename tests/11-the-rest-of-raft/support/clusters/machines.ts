@@ -2,8 +2,8 @@
  * The suite's own state machines and snapshots, with which it checks compaction, snapshot transfers and reads. "Section
  * 7" and "Figure 13" refer to the Raft paper.
  */
-import { isDeepStrictEqual } from "node:util"
 import { show } from "#suite"
+import { isDeepStrictEqual } from "node:util"
 import type { Index, Json, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
 import type {
   Configuration,
@@ -54,7 +54,7 @@ export class Machines {
   }
 
   /**
-   * Returns the `data` of a snapshot from a server that the test only pretends to run, such as the sender of a row's
+   * Returns the `data` of a snapshot from a server that the test only pretends to run, such as the sender of a test's
    * `InstallSnapshot`. The same arguments always give the same data.
    */
   externalSnapshotData(id: ServerId, index: Index, term: Term, length: number): string {

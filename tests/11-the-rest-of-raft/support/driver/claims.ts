@@ -8,6 +8,8 @@ import { isServerId } from "../../../support/tables/words.ts"
 import { isBasicEvent } from "../format.ts"
 import type { ClaimSubject } from "./recent-events.ts"
 
+export type ClaimBuilder = (subject: ClaimSubject) => RowClaim
+
 /** A claim whose expected result is described in words. If the claim is false, the failure shows `got`. */
 export const claimInWords = (label: string, isTrue: boolean, expected: string, got: unknown): RowClaim => ({
   label,
@@ -21,6 +23,7 @@ export type Bound = { readonly atLeast: number } | { readonly atMost: number } |
 export function boundClaim(label: string, numbers: readonly number[], bound: Bound): RowClaim {
   const limits = hasOnlyFields(bound, ["atLeast", "atMost", "exactly"]) ? Object.values(bound) : []
   requireUsage(limits.length === 1 && Number.isInteger(limits[0]), "one bound: `atLeast`, `atMost` or `exactly`")
+  requireUsage(!("atLeast" in bound) || bound.atLeast > 0, "`atLeast` above 0, or the assertion could not fail")
 
   const claim = (expected: string, isWithin: (value: number) => boolean) =>
     claimInWords(label, numbers.every(isWithin), expected, numbers.join(", "))
@@ -66,10 +69,6 @@ export function notSentClaim({ effects }: ClaimSubject, type: string): RowClaim 
   return { label: `the ${type}s sent`, got: sent(effects).filter((message) => message.type === type), expected: [] }
 }
 
-export function effectsClaim({ effects }: ClaimSubject, types: readonly FullEffect["type"][]): RowClaim {
-  return { label: "the effects", got: effects, expected: types.map((type) => ({ type })) }
-}
-
 export function peersClaim({ state }: ClaimSubject, expected: readonly ServerId[]): RowClaim {
   return { label: "the servers in nextIndex", got: Object.keys(state.nextIndex).toSorted(), expected }
 }
@@ -91,4 +90,27 @@ export function basicOutcomeOf(subject: ClaimSubject): RowOutcome {
 function isShared(effect: FullEffect): effect is FullEffect & Effect {
   if (effect.type === "send") return isBasicEvent(effect.message)
   return ["accepted", "refused", "apply", "resetElectionTimer", "needSnapshot"].includes(effect.type)
+}
+
+/** Claims that the operator's last request is declined, or that it is not. */
+export function declines(expected: boolean): ClaimBuilder {
+  return ({ effects, lastOperatorRequest }) => {
+    const declined = effects.filter((effect) => effect.type === "declined")
+    const [first] = declined
+    const isDeclined = declined.length === 1 && first?.why !== "" && first?.what === lastOperatorRequest?.type
+    const wanted = expected ? `${lastOperatorRequest?.type} declined, once, with a reason` : "nothing is declined"
+    return claimInWords("the reply to the operator", expected ? isDeclined : declined.length === 0, wanted, declined)
+  }
+}
+
+/** Proposes a command, and checks whether the server accepts it. */
+export function takesProposals(expected: boolean): ClaimBuilder {
+  return ({ cluster, id }) => {
+    const replies = cluster.propose(id, "another").filter(({ type }) => type === "accepted" || type === "refused")
+    return {
+      label: "the reply to a proposal",
+      got: replies,
+      expected: [expected ? { type: "accepted" } : { type: "refused", leader: null }],
+    }
+  }
 }

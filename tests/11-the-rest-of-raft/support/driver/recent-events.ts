@@ -12,7 +12,7 @@ export interface ClaimSubject {
   readonly state: FullNode
   /** The server's state before the recent events. */
   readonly stateBefore: FullNode
-  /** The effects of the recent events, except those of messages that the network has delivered. */
+  /** The server's effects in the recent events, except those of messages that the network has delivered. */
   readonly effects: readonly FullEffect[]
   readonly lastEvent: FullEvent | undefined
   /** The last `changeMembership` or `transferLeadership` event, even if it is not recent. */
@@ -32,7 +32,7 @@ export class RecentEvents {
   constructor(cluster: FullCluster) {
     this.cluster = cluster
     cluster.beginTrace()
-    this.begin()
+    this.#stepsBefore = cluster.history.length
   }
 
   /** Begins a new series of events. */
@@ -52,21 +52,22 @@ export class RecentEvents {
     this.#results.push({ id, effects })
   }
 
-  /** @param sources  if the claim looks at effects, one of these servers must have had a recent event */
-  check(id: ServerId, claimAbout: (subject: ClaimSubject) => RowClaim, sources: readonly ServerId[] = [id]): void {
-    const results = this.#results
+  check(id: ServerId, claimAbout: (subject: ClaimSubject) => RowClaim): void {
+    const results = this.#results.filter((result) => result.id === id)
+    const before = this.#before.find((node) => node.id === id)
     const state = this.cluster.node(id)
     const { label, got, expected } = claimAbout({
       cluster: this.cluster,
       id,
       state,
-      stateBefore: this.#before.find((node) => node.id === id) ?? state,
+      get stateBefore() {
+        return before ?? failOnSlip("expected an input before an assertion about what has changed")
+      },
       lastEvent: this.#lastEvent,
       lastOperatorRequest: this.#lastOperatorRequest,
       // A claim that something is not sent could not fail if there were no effects to look at.
       get effects() {
-        const isObserved = results.some((result) => sources.includes(result.id))
-        if (!isObserved) failOnSlip(`an assertion is about effects, but no event before it shows ${id}'s`)
+        if (results.length === 0) failOnSlip(`an assertion is about effects, but no event before it shows ${id}'s`)
         return results.flatMap(({ effects }) => effects)
       },
     })

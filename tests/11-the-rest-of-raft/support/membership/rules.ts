@@ -1,5 +1,5 @@
 /**
- * Checks single steps against the rules of chapter 4 (membership changes). Every row, random schedule and random walk
+ * Checks single steps against the rules of chapter 4 (membership changes). Every scenario, random schedule and random walk
  * that includes the chapter calls `checkMembership` after each step.
  */
 import type { Index, ServerId } from "../../../../projects/03-planning/contract.ts"

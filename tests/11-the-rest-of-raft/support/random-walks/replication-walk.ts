@@ -2,11 +2,12 @@
 import type { Entry, Json, Log, Term } from "../../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration, FullMessage } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../../workshop/lib/random.ts"
-import { successReply, refusalReply, sent } from "../../../support/raft/build.ts"
+import { refusalReply, sent, successReply } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
+import { checkChunk, maxChunk } from "../clusters/machines.ts"
 import { configurationUpTo, type ObservedStep } from "../configurations.ts"
 import { FlowModel } from "../flow/model.ts"
-import { checkChunk, maxChunk } from "../clusters/machines.ts"
+import { timeoutNowFrom, transferLeadershipTo } from "../inputs.ts"
 import { stepRules } from "./step-rules.ts"
 import { makeWeightedMove, randomVoters, runRandomWalks, type InterferingChapter, type RandomWalk } from "./walk.ts"
 
@@ -126,10 +127,10 @@ class Environment {
         weight: ifIncluded("membership", weights.change),
         move: () => walk.handle({ type: "changeMembership", voters: randomVoters(walk, random) }),
       },
-      { weight: ifIncluded("transfer", weights.transfer), move: () => walk.handle("transferLeadership to n2") },
+      { weight: ifIncluded("transfer", weights.transfer), move: () => walk.handle(transferLeadershipTo("n2")) },
       {
         weight: ifIncluded("transfer", weights.timeoutNow),
-        move: () => walk.handle(`TimeoutNow, term ${this.#leadersTerm(random)}`),
+        move: () => walk.handle(timeoutNowFrom("n2", { term: this.#leadersTerm(random) })),
       },
     ])
   }

@@ -14,18 +14,25 @@ import type {
   FullStep,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../../../workshop/lib/random.ts"
+import { appendEntriesFrom, refusalFrom, voteFrom } from "../../../support/inputs.ts"
 import { compacted, logOf, sentOfType, servers } from "../../../support/raft/build.ts"
-import { lastIndex } from "../../../support/reference.ts"
-import { checkInvariants } from "../../../support/simulated-cluster/safety-monitor.ts"
-import { configurationUpTo, type ObservedStep } from "../configurations.ts"
 import { formatReaction } from "../../../support/raft/changes.ts"
 import { Trace } from "../../../support/raft/trace.ts"
-import { formatFullEvent, formatFullNode, isRoutine } from "../format.ts"
+import { lastIndex } from "../../../support/reference.ts"
+import { checkInvariants } from "../../../support/simulated-cluster/safety-monitor.ts"
 import { toMonitorEffects } from "../clusters/full-cluster.ts"
-import { uniqueText } from "../clusters/machines.ts"
-import { parseEvents } from "../rows/notation.ts"
-import { project, stepWith } from "../project.ts"
 import { savedStateWith } from "../clusters/initial-states.ts"
+import { uniqueText } from "../clusters/machines.ts"
+import { configurationUpTo, type ObservedStep } from "../configurations.ts"
+import { formatFullEvent, formatFullNode, isRoutine } from "../format.ts"
+import {
+  completeEvent,
+  confirmResponseFrom,
+  installSnapshotFrom,
+  preVoteResponseFrom,
+  type ServerInput,
+} from "../inputs.ts"
+import { project, stepWith } from "../project.ts"
 
 /**
  * The names and numbers that a walk uses. `name` maps an id such as n3 to the name that the server has in this walk (n1
@@ -63,8 +70,8 @@ export class RandomWalk {
   readonly #step: FullStep
   readonly #trace = new Trace({ format: formatFullNode })
   readonly #history: ObservedStep[] = []
-  /** A minimal fake of the cluster that `parseEvents` expects. */
-  readonly #context = { node: () => this.node, rounds: new Set<number>(), machines: { externalSnapshotData } }
+  /** The round numbers of all Confirms that n1 has sent. */
+  readonly #rounds = new Set<number>()
 
   constructor(node: FullNode, step: FullStep, { name } = simpleValues) {
     this.name = name
@@ -73,14 +80,9 @@ export class RandomWalk {
     this.#trace.begin(node)
   }
 
-  /** Delivers an event, or the events that a text describes. `../rows/rows.ts` explains the notation. */
-  handle(event: FullEvent | string): void {
-    if (typeof event === "string") {
-      for (const parsed of parseEvents(event, this.#context, "n1")) {
-        if (!this.#isUnasked(parsed)) this.handle(parsed)
-      }
-      return
-    }
+  handle(input: ServerInput): void {
+    const event = completeEvent(input, { node: this.node, rounds: this.#rounds, machines: { externalSnapshotData } })
+    if ("addressedTo" in input && this.#isUnasked(event)) return
 
     const before = this.node
     const traced = this.#trace.step(before, () => formatFullEvent(event))
@@ -91,14 +93,14 @@ export class RandomWalk {
 
     this.node = after
     this.#history.push(step)
-    for (const { round } of sentOfType(effects, "Confirm")) this.#context.rounds.add(round)
+    for (const { round } of sentOfType(effects, "Confirm")) this.#rounds.add(round)
 
     checkInvariants({ before, after, effects: effects.flatMap(toMonitorEffects) })
     for (const model of this.models) model.observe(step)
   }
 
   /**
-   * Whether an event is a reply in n1's term to a request that n1 has never sent. A move picks its text without regard
+   * Whether an event is a reply in n1's term to a request that n1 has never sent. A move picks its input without regard
    * to what n1 has sent, so `handle` leaves such replies out.
    */
   #isUnasked(event: FullEvent): boolean {
@@ -113,7 +115,7 @@ export class RandomWalk {
         // A move's refusal answers the heartbeat that n1 would send now, and n1 sends none below the base of its log.
         return event.success ? !this.hasLed : role === "leader" && (event.refusedIndex ?? 0) < log.base.index
       case "ConfirmResponse":
-        return !this.#context.rounds.has(event.round)
+        return !this.#rounds.has(event.round)
       case "InstallSnapshotResponse":
         return !this.#history.some(({ effects }) => sentOfType(effects, "InstallSnapshot").length > 0)
       default:
@@ -136,9 +138,10 @@ export class RandomWalk {
     // A timeout that leaves the term as it was has started a pre-vote, not an election.
     const isInPreVote = this.#history.at(-1)?.before.currentTerm === currentTerm
     if (isInPreVote) {
-      for (const id of peers) if (this.node.currentTerm === currentTerm) this.handle(`PreVoteResponse, from ${id}`)
+      for (const id of peers)
+        if (this.node.currentTerm === currentTerm) this.handle(preVoteResponseFrom(id, { voteGranted: true }))
     }
-    for (const id of peers) if (this.node.role === "candidate") this.handle(`voteGranted, from ${id}`)
+    for (const id of peers) if (this.node.role === "candidate") this.handle(voteFrom(id, { voteGranted: true }))
   }
 
   /**
@@ -153,10 +156,10 @@ export class RandomWalk {
     return base.term <= term ? base : { index: 0, term: 0 }
   }
 
-  /** Returns a heartbeat from n2 in the given term, in row notation. It matches as much of n1's log as it can. */
-  heartbeatIn(term: Term): string {
+  /** Returns a heartbeat from n2 in the given term. It matches as much of n1's log as it can. */
+  heartbeatIn(term: Term): ServerInput {
     const previous = this.lastEntryUpTo(term)
-    return `AppendEntries, term ${term}, prevLog ${previous.index}/${previous.term}`
+    return appendEntriesFrom("n2", { term, prevLogIndex: previous.index, prevLogTerm: previous.term })
   }
 
   /**
@@ -261,17 +264,22 @@ const interferingMoves = {
     const { role, currentTerm, leader, log, lastApplied, nextIndex } = walk.node
     const term = currentTerm + (walk.hasLed ? 1 : 0)
     const from = walk.hasLed ? "n2" : (leader ?? "n2")
-    const chunk = `InstallSnapshot ${lastIndex(log) + 5}/${term} 0-100, from ${from}, term ${term}`
+    const chunk = installSnapshotFrom(from, {
+      term,
+      lastIncludedIndex: lastIndex(log) + 5,
+      lastIncludedTerm: term,
+      end: 100,
+    })
     if (role !== "leader") return walk.handle(chunk)
 
     walk.handle({ type: "compact", index: lastApplied, data: "a snapshot" })
     const peer = random.pick([...Object.keys(nextIndex), "n2"])
-    for (let i = 0; i < 3; i++) walk.handle(`success false, from ${peer}`)
+    for (let i = 0; i < 3; i++) walk.handle(refusalFrom(peer))
   },
   reads: (walk: RandomWalk, random: Random): void => {
     walk.handle({ type: "read", read: random.below(2 ** 30) })
     const from = random.pick([...peersOf(walk.node), "n2"])
-    if (walk.node.role === "leader" && random.chance(0.5)) walk.handle(`ConfirmResponse, from ${from}`)
+    if (walk.node.role === "leader" && random.chance(0.5)) walk.handle(confirmResponseFrom(from))
   },
 }
 

@@ -3,10 +3,12 @@ import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Confirm, FullNode, Read } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import type { Random } from "../../../../workshop/lib/random.ts"
 import { formatNumbered } from "../../../../workshop/lib/text/list.ts"
+import { heartbeatTimeout, requestVoteFrom, successFrom } from "../../../support/inputs.ts"
 import { sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
-import { isMajority, makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"
 import type { ObservedStep } from "../configurations.ts"
+import { confirmFrom, confirmResponseFrom, proposal, transferLeadershipTo, type ServerInput } from "../inputs.ts"
+import { isMajority, makeWeightedMove, peersOf, randomVoters, type RandomWalk } from "../random-walks/walk.ts"
 
 interface WaitingRead extends Read {
   /** The round that must get a majority before the read is served. "no round": a round or a lease has confirmed it. */
@@ -55,7 +57,7 @@ export class ReadsModel {
     const walk = this.#walk
     const { role, currentTerm: term, leader, nextIndex, log } = walk.node
     const isLeader = role === "leader"
-    const deliver = (text: string) => () => walk.handle(text)
+    const deliver = (input: ServerInput) => () => walk.handle(input)
 
     // n9 is in no configuration, so its replies must not count.
     const voter = random.pick([...peersOf(walk.node), "n9"])
@@ -63,7 +65,7 @@ export class ReadsModel {
     const matchIndex = lastIndex(log) - random.pick([0, 0, 0, 1])
     const confirm = (inTerm: number) => {
       const from = inTerm === term ? (leader ?? voter) : voter // a term has only one leader
-      return `Confirm, from ${from}, term ${inTerm}, round ${random.pick([0, 1, 70_000])}`
+      return confirmFrom(from, { term: inTerm, round: random.pick([0, 1, 70_000]) })
     }
     const confirmationWeight = isLeader ? 20 : 0
     const follower = random.pick([...Object.keys(nextIndex), "n9"])
@@ -72,21 +74,26 @@ export class ReadsModel {
       { weight: 12, move: () => this.#sendRead(random) },
       {
         weight: this.#rounds.length > 0 ? confirmationWeight : 1,
-        move: deliver(`ConfirmResponse, from ${voter}, round ${round}`),
+        move: deliver(confirmResponseFrom(voter, { round })),
       },
-      { weight: 1, move: deliver(`ConfirmResponse, from ${voter}, term ${term - 1}, round ${round}`) },
-      { weight: isLeader ? 10 : 0, move: deliver(`success ${matchIndex}, from ${follower}`) },
-      { weight: 3, move: deliver("heartbeatTimeout") },
-      { weight: isLeader ? 2 : 0, move: deliver("propose") },
+      { weight: 1, move: deliver(confirmResponseFrom(voter, { term: term - 1, round })) },
+      { weight: isLeader ? 10 : 0, move: deliver(successFrom(follower, { matchIndex })) },
+      { weight: 3, move: deliver(heartbeatTimeout) },
+      { weight: isLeader ? 2 : 0, move: deliver(proposal) },
       {
         weight: isLeader ? 2 : 0,
         move: () => walk.handle({ type: "changeMembership", voters: randomVoters(walk, random) }),
       },
-      { weight: isLeader ? 0.5 : 0, move: deliver(`transferLeadership to ${voter}`) },
+      { weight: isLeader ? 0.5 : 0, move: deliver(transferLeadershipTo(voter)) },
       { weight: 2, move: () => walk.timeOut() },
       { weight: isLeader ? 0 : 15, move: () => walk.elect() },
       { weight: 0.4, move: deliver(walk.heartbeatIn(term + 1)) },
-      { weight: 0.4, move: deliver(`RequestVote, term ${term + 1}, lastLog 1/${term}, leadershipTransfer`) },
+      {
+        weight: 0.4,
+        move: deliver(
+          requestVoteFrom("n2", { term: term + 1, lastLogIndex: 1, lastLogTerm: term, leadershipTransfer: true }),
+        ),
+      },
       { weight: 0.4, move: deliver(confirm(term + 1)) },
       { weight: 1, move: deliver(confirm(term - 1)) },
       { weight: walk.hasLed ? 0 : 3, move: deliver(confirm(term)) },

@@ -4,11 +4,12 @@
  */
 import { assertTrue } from "#suite"
 import type { Random } from "../../../../workshop/lib/random.ts"
-import { lastIndex } from "../../../support/reference.ts"
 import { heartbeatTimeout, request, successFrom } from "../../../support/inputs.ts"
+import { lastIndex } from "../../../support/reference.ts"
 import { once, open } from "../../../support/store/requests.ts"
-import { type TestInput, confirmResponseFrom, formatBatch } from "./inputs.ts"
-import { type TestReplica, leaderOfThree } from "./replicas.ts"
+import { confirmResponseFrom } from "../inputs.ts"
+import { formatBatch, type TestInput } from "./inputs.ts"
+import { leaderOfThree, type TestReplica } from "./replicas.ts"
 
 /**
  * The connection that only reads. Its requests, and no others, spell `get` in lower case, so that `finish` can search

@@ -1,10 +1,10 @@
 /** Connects several replicas under test, so that they form a cluster. */
 import { assertTrue, assertEqual, show, requireUsage } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
-import { servers } from "../../../support/raft/build.ts"
 import { electionTimeout, heartbeatTimeout, request } from "../../../support/inputs.ts"
+import { servers } from "../../../support/raft/build.ts"
+import { minimumElectionTimeout } from "../inputs.ts"
 import { project } from "../project.ts"
-import { minimumElectionTimeout } from "./inputs.ts"
 import { TestReplica, type TestReplicaOptions } from "./replicas.ts"
 
 /**

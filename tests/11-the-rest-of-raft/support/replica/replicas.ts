@@ -13,13 +13,14 @@ import type {
   ReplicaOptions,
   Saved,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
+import { electionTimeout, heartbeatTimeout, requireOnlyFields, successFrom, voteFrom } from "../../../support/inputs.ts"
 import { servers } from "../../../support/raft/build.ts"
 import { ReplicaDriver } from "../../../support/replica/driver.ts"
-import { electionTimeout, heartbeatTimeout, requireOnlyFields, successFrom, voteFrom } from "../../../support/inputs.ts"
 import { formatReply } from "../../../support/replica/replies.ts"
 import { addresses } from "../../../support/store/requests.ts"
-import { project, generousLimits, stepWith } from "../project.ts"
-import { type TestInput, completeInput, confirmResponseFrom, formatInput, minimumElectionTimeout } from "./inputs.ts"
+import { confirmResponseFrom, minimumElectionTimeout } from "../inputs.ts"
+import { generousLimits, project, stepWith } from "../project.ts"
+import { completeInput, formatInput, type TestInput } from "./inputs.ts"
 
 export interface TestReplicaOptions {
   /** The chapters that are switched on. Default: none. */

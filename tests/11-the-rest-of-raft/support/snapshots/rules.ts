@@ -1,5 +1,5 @@
 /**
- * Checks single steps against the rules of chapter 3 (snapshots). Every row, random schedule and random walk that
+ * Checks single steps against the rules of chapter 3 (snapshots). Every scenario, random schedule and random walk that
  * includes the chapter calls `checkSnapshots` after each step.
  */
 import { isEqual, assertEqual } from "#suite"
