@@ -1,4 +1,6 @@
-/** The inputs that tests give to a server or a replica: clients' requests, timeouts, and messages from other servers. */
+/**
+ * The inputs that tests give to a server or a replica: clients' requests, timeouts, and messages from other servers.
+ */
 import { failOnSlip, hasOnlyFields, requireUsage } from "#suite"
 import type {
   AppendEntries,

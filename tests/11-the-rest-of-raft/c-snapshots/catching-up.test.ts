@@ -11,6 +11,7 @@ import { maxChunk } from "../support/clusters/machines.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { leaderOfCluster } from "../support/driver/starts.ts"
+import type { TestServer } from "../support/driver/test-server.ts"
 import { changeMembershipTo, proposal, snapshotResponseFrom } from "../support/inputs.ts"
 import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
@@ -138,8 +139,8 @@ group("11c", "Catching up from a snapshot", () => {
   })
 
   test("11c.52", "a server that is no longer being added is not sent the snapshot", { rules: [15, 18] }, () => {
-    const start = leaderOfCluster({ chapters: ["snapshots", "membership"], servers: 4, voters: ["n1", "n2", "n3"] })
-    startingAs(start, (n1) => {
+    const options = { chapters: ["snapshots", "membership"], servers: 4, voters: ["n1", "n2", "n3"] } as const
+    const startAndStopAddingN4 = (n1: TestServer) => {
       n1.handle(proposal, { times: 3 })
       n1.heartbeatAndSettle({ times: 3 })
       n1.compact()
@@ -149,28 +150,16 @@ group("11c", "Catching up from a snapshot", () => {
 
       n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
       n1.ignoreResults()
+    }
 
+    startingAs(leaderOfCluster(options), (n1) => {
+      startAndStopAddingN4(n1)
       n1.handle(heartbeatTimeout, { times: 3 })
       assertNoChunkSent(n1, { to: "n4" })
     })
 
-    const secondStart = leaderOfCluster({
-      chapters: ["snapshots", "membership"],
-      servers: 4,
-      voters: ["n1", "n2", "n3"],
-      snapshotLength: 70_000,
-    })
-    startingAs(secondStart, (n1) => {
-      n1.handle(proposal, { times: 3 })
-      n1.heartbeatAndSettle({ times: 3 })
-      n1.compact()
-      n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
-      n1.handleRepliesFrom("n4", { hasLogUpTo: 0 })
-      assertChunkSent(n1, { to: "n4", offset: 0 })
-
-      n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
-      n1.ignoreResults()
-
+    startingAs(leaderOfCluster({ ...options, snapshotLength: 70_000 }), (n1) => {
+      startAndStopAddingN4(n1)
       n1.handle(snapshotResponseFrom("n4", { received: 1000 }))
       assertNoChunkSent(n1, { to: "n4" })
     })
@@ -178,21 +167,15 @@ group("11c", "Catching up from a snapshot", () => {
 
   test("11c.55", "a server that falls behind again is sent the next snapshot", { rules: [13, 15, 18] }, () => {
     startingAs(leaderOfCluster({ chapters, servers: 3, snapshotLength: 70_000 }), (n1, { n3, network }) => {
-      network.partition("n3")
-      n1.handle(proposal, { times: 2 })
-      n1.heartbeatAndSettle({ times: 2 })
-      n1.compact()
-      network.heal()
-      n1.heartbeatAndSettle({ times: 6 })
-      assertSnapshot(n3, { lastIncludedIndex: 3, lastIncludedTerm: 1 })
-
-      network.partition("n3")
-      n1.handle(proposal, { times: 2 })
-      n1.heartbeatAndSettle({ times: 2 })
-      n1.compact()
-      network.heal()
-      n1.heartbeatAndSettle({ times: 6 })
-      assertSnapshot(n3, { lastIncludedIndex: 5, lastIncludedTerm: 1 })
+      for (const lastIncludedIndex of [3, 5]) {
+        network.partition("n3")
+        n1.handle(proposal, { times: 2 })
+        n1.heartbeatAndSettle({ times: 2 })
+        n1.compact()
+        network.heal()
+        n1.heartbeatAndSettle({ times: 6 })
+        assertSnapshot(n3, { lastIncludedIndex, lastIncludedTerm: 1 })
+      }
     })
   })
 

@@ -1,5 +1,6 @@
 /**
  * Tests how a follower installs a snapshot (chapter 3). `sending.test.ts` tests the leader's side.
+ * A snapshot has 300 characters by default, and arrives whole unless `offset` and `end` select a chunk.
  *
  * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -10,7 +11,8 @@ import { compacted, entries, logOf } from "../../support/raft/build.ts"
 import { maxChunk } from "../support/clusters/machines.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { follower, followerDuringChange, newLeader } from "../support/driver/starts.ts"
-import { installSnapshotFrom, snapshotResponseFrom } from "../support/inputs.ts"
+import type { TestServer } from "../support/driver/test-server.ts"
+import { installSnapshotFrom, snapshotResponseFrom, type SnapshotEnd } from "../support/inputs.ts"
 import { handleRemainingChunks } from "../support/snapshots/actions.ts"
 import {
   assertChunkReply,
@@ -30,31 +32,24 @@ group("11c", "Installing a snapshot", () => {
     { rules: [13] },
     () => {
       const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+      const upTo9 = { lastIncludedIndex: 9, lastIncludedTerm: 5 }
 
       startingAs(follower({ chapters }), (n1) => {
         n1.handle(installSnapshotFrom("n2", upTo7))
-        n1.assertState({ log: compacted({ index: 7, term: 4 }), commitIndex: 7, lastApplied: 7 })
-        assertRestored(n1, { lastIncludedIndex: 7 })
-        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+        assertInstalledWithEmptyLog(n1, upTo7)
 
-        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 9, lastIncludedTerm: 5 }))
-        n1.assertState({ log: compacted({ index: 9, term: 5 }), commitIndex: 9, lastApplied: 9 })
-        assertRestored(n1, { lastIncludedIndex: 9 })
-        assertChunkReply(n1, { lastIncludedIndex: 9, installed: true })
+        n1.handle(installSnapshotFrom("n2", upTo9))
+        assertInstalledWithEmptyLog(n1, upTo9)
       })
 
       startingAs(follower({ chapters, log: compacted({ index: 3, term: 2 }, 3), commitIndex: 4 }), (n1) => {
         n1.handle(installSnapshotFrom("n2", upTo7))
-        n1.assertState({ log: compacted({ index: 7, term: 4 }), commitIndex: 7, lastApplied: 7 })
-        assertRestored(n1, { lastIncludedIndex: 7 })
-        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+        assertInstalledWithEmptyLog(n1, upTo7)
       })
 
       startingAs(follower({ chapters }), (n1) => {
         n1.handle(installSnapshotFrom("n2", { ...upTo7, snapshotLength: 0 }))
-        n1.assertState({ log: compacted({ index: 7, term: 4 }), commitIndex: 7, lastApplied: 7 })
-        assertRestored(n1, { lastIncludedIndex: 7 })
-        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+        assertInstalledWithEmptyLog(n1, upTo7)
       })
     },
   )
@@ -97,23 +92,24 @@ group("11c", "Installing a snapshot", () => {
   )
 
   test("11c.13", "a snapshot chunk with a stale term changes nothing; a newer term is adopted", { rules: [14] }, () => {
-    const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 3 }
+    const ofTerm3 = { lastIncludedIndex: 7, lastIncludedTerm: 3 }
+    const ofTerm4 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
 
     startingAs(follower({ chapters, log: logOf(1, 1), currentTerm: 5 }), (n1) => {
-      n1.handle(installSnapshotFrom("n3", { term: 4, ...upTo7 }))
+      n1.handle(installSnapshotFrom("n3", { term: 4, ...ofTerm3 }))
       n1.assertUnchanged()
       assertNotRestored(n1)
       n1.assertElectionTimerNotReset()
       n1.assertSent("InstallSnapshotResponse", { to: ["n3"], term: 5, installed: false })
 
-      n1.handle(installSnapshotFrom("n3", { term: 6, lastIncludedIndex: 7, lastIncludedTerm: 4 }))
+      n1.handle(installSnapshotFrom("n3", { term: 6, ...ofTerm4 }))
       n1.assertState({ currentTerm: 6, leader: "n3" })
       n1.assertSent("InstallSnapshotResponse", { to: ["n3"], term: 6, installed: true })
     })
 
     const chunks = [
-      installSnapshotFrom("n3", { term: 4, ...upTo7 }),
-      installSnapshotFrom("n3", { term: 4, ...upTo7, offset: 100, end: 200 }),
+      installSnapshotFrom("n3", { term: 4, ...ofTerm3 }),
+      installSnapshotFrom("n3", { term: 4, ...ofTerm3, offset: 100, end: 200 }),
     ]
     for (const chunk of chunks) {
       startingAs(follower({ chapters, log: compacted({ index: 7, term: 3 }), currentTerm: 5 }), (n1) => {
@@ -124,11 +120,11 @@ group("11c", "Installing a snapshot", () => {
     }
 
     startingAs(follower({ chapters, currentTerm: 5 }), (n1) => {
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 0, end: 100 }))
-      n1.handle(installSnapshotFrom("n3", { term: 4, lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 0, end: 50 }))
+      n1.handle(installSnapshotFrom("n2", { ...ofTerm4, offset: 0, end: 100 }))
+      n1.handle(installSnapshotFrom("n3", { term: 4, ...ofTerm4, offset: 0, end: 50 }))
       n1.assertState({ leader: "n2" })
 
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 100, end: 200 }))
+      n1.handle(installSnapshotFrom("n2", { ...ofTerm4, offset: 100, end: 200 }))
       assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
     })
   })
@@ -138,48 +134,18 @@ group("11c", "Installing a snapshot", () => {
     "the snapshot keeps both lists of a joint configuration, even if this server is in neither",
     { rules: [13] },
     () => {
+      const snapshots = [
+        { lastIncludedIndex: 7, configuration: { voters: ["n2", "n4"], oldVoters: ["n1", "n2", "n3"] } },
+        { lastIncludedIndex: 9, configuration: { voters: ["n4", "n5"], oldVoters: ["n2", "n4"] } },
+        { lastIncludedIndex: 10, configuration: { voters: ["n2"], oldVoters: [] } },
+      ]
       startingAs(follower({ chapters }), (n1) => {
-        n1.handle(
-          installSnapshotFrom("n2", {
-            lastIncludedIndex: 7,
-            lastIncludedTerm: 4,
-            configuration: { voters: ["n2", "n4"], oldVoters: ["n1", "n2", "n3"] },
-          }),
-        )
-        assertSnapshot(n1, {
-          lastIncludedIndex: 7,
-          lastIncludedTerm: 4,
-          configuration: { voters: ["n2", "n4"], oldVoters: ["n1", "n2", "n3"] },
-        })
-        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
-
-        n1.handle(
-          installSnapshotFrom("n2", {
-            lastIncludedIndex: 9,
-            lastIncludedTerm: 4,
-            configuration: { voters: ["n4", "n5"], oldVoters: ["n2", "n4"] },
-          }),
-        )
-        assertSnapshot(n1, {
-          lastIncludedIndex: 9,
-          lastIncludedTerm: 4,
-          configuration: { voters: ["n4", "n5"], oldVoters: ["n2", "n4"] },
-        })
-        assertChunkReply(n1, { lastIncludedIndex: 9, installed: true })
-
-        n1.handle(
-          installSnapshotFrom("n2", {
-            lastIncludedIndex: 10,
-            lastIncludedTerm: 4,
-            configuration: { voters: ["n2"], oldVoters: [] },
-          }),
-        )
-        assertSnapshot(n1, {
-          lastIncludedIndex: 10,
-          lastIncludedTerm: 4,
-          configuration: { voters: ["n2"], oldVoters: [] },
-        })
-        assertChunkReply(n1, { lastIncludedIndex: 10, installed: true })
+        for (const { lastIncludedIndex, configuration } of snapshots) {
+          const snapshot = { lastIncludedIndex, lastIncludedTerm: 4, configuration }
+          n1.handle(installSnapshotFrom("n2", snapshot))
+          assertSnapshot(n1, snapshot)
+          assertChunkReply(n1, { lastIncludedIndex, installed: true })
+        }
       })
     },
   )
@@ -203,20 +169,18 @@ group("11c", "Installing a snapshot", () => {
   )
 
   test("11c.24", "entries after the snapshot are kept", { rules: [13, 16] }, () => {
-    startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3) }), (n1) => {
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 2 }))
-      n1.assertState({ log: compacted({ index: 3, term: 2 }, 2, 3), commitIndex: 3, lastApplied: 3 })
-    })
-
-    startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3), commitIndex: 2 }), (n1) => {
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 4, lastIncludedTerm: 2 }))
-      n1.assertState({ log: compacted({ index: 4, term: 2 }, 3), commitIndex: 4, lastApplied: 4 })
-    })
-
-    startingAs(follower({ chapters, log: compacted({ index: 3, term: 2 }, 2, 3, 3), commitIndex: 4 }), (n1) => {
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 5, lastIncludedTerm: 3 }))
-      n1.assertState({ log: compacted({ index: 5, term: 3 }, 3), commitIndex: 5, lastApplied: 5 })
-    })
+    // The snapshot ends with the entry `upTo`, and `kept` has the terms of the entries that must remain.
+    const cases = [
+      { log: logOf(1, 1, 2, 2, 3), upTo: { index: 3, term: 2 }, kept: [2, 3] },
+      { log: logOf(1, 1, 2, 2, 3), commitIndex: 2, upTo: { index: 4, term: 2 }, kept: [3] },
+      { log: compacted({ index: 3, term: 2 }, 2, 3, 3), commitIndex: 4, upTo: { index: 5, term: 3 }, kept: [3] },
+    ]
+    for (const { upTo, kept, ...followerState } of cases) {
+      startingAs(follower({ chapters, ...followerState }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: upTo.index, lastIncludedTerm: upTo.term }))
+        n1.assertState({ log: compacted(upTo, ...kept), commitIndex: upTo.index, lastApplied: upTo.index })
+      })
+    }
   })
 
   test("11c.25", "entries after the snapshot do not count as committed and are not applied", { rules: [16] }, () => {
@@ -238,38 +202,32 @@ group("11c", "Installing a snapshot", () => {
     "a log with a different entry at the snapshot's last index is discarded entirely",
     { rules: [16] },
     () => {
-      startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3) }), (n1) => {
-        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 4 }))
-        n1.assertState({ log: compacted({ index: 3, term: 4 }), commitIndex: 3, lastApplied: 3 })
-      })
-
-      startingAs(follower({ chapters, log: logOf(1, 1, 3, 3, 3) }), (n1) => {
-        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 2 }))
-        n1.assertState({ log: compacted({ index: 3, term: 2 }), commitIndex: 3, lastApplied: 3 })
-      })
-
-      startingAs(follower({ chapters, log: logOf(1, 1, 2), commitIndex: 2 }), (n1) => {
-        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 3 }))
-        n1.assertState({ log: compacted({ index: 3, term: 3 }), commitIndex: 3, lastApplied: 3 })
-      })
+      const cases = [
+        { log: logOf(1, 1, 2, 2, 3), upTo: { index: 3, term: 4 } },
+        { log: logOf(1, 1, 3, 3, 3), upTo: { index: 3, term: 2 } },
+        { log: logOf(1, 1, 2), commitIndex: 2, upTo: { index: 3, term: 3 } },
+      ]
+      for (const { upTo, ...followerState } of cases) {
+        startingAs(follower({ chapters, ...followerState }), (n1) => {
+          n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: upTo.index, lastIncludedTerm: upTo.term }))
+          n1.assertState({ log: compacted(upTo), commitIndex: upTo.index, lastApplied: upTo.index })
+        })
+      }
     },
   )
 
   test("11c.27", "a log that does not extend past the snapshot is empty afterwards", { rules: [16] }, () => {
-    startingAs(follower({ chapters, log: logOf(1, 1, 2), commitIndex: 3 }), (n1) => {
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 2 }))
-      n1.assertState({ log: compacted({ index: 7, term: 2 }), commitIndex: 7, lastApplied: 7 })
-    })
-
-    startingAs(follower({ chapters, log: logOf(1, 1, 2), commitIndex: 2 }), (n1) => {
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 2 }))
-      n1.assertState({ log: compacted({ index: 3, term: 2 }), commitIndex: 3, lastApplied: 3 })
-    })
-
-    startingAs(follower({ chapters, log: compacted({ index: 4, term: 2 }, 2), commitIndex: 4 }), (n1) => {
-      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 2 }))
-      n1.assertState({ log: compacted({ index: 7, term: 2 }), commitIndex: 7, lastApplied: 7 })
-    })
+    const cases = [
+      { log: logOf(1, 1, 2), commitIndex: 3, upTo: { index: 7, term: 2 } },
+      { log: logOf(1, 1, 2), commitIndex: 2, upTo: { index: 3, term: 2 } },
+      { log: compacted({ index: 4, term: 2 }, 2), commitIndex: 4, upTo: { index: 7, term: 2 } },
+    ]
+    for (const { upTo, ...followerState } of cases) {
+      startingAs(follower({ chapters, ...followerState }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: upTo.index, lastIncludedTerm: upTo.term }))
+        n1.assertState({ log: compacted(upTo), commitIndex: upTo.index, lastApplied: upTo.index })
+      })
+    }
   })
 
   test(
@@ -277,8 +235,6 @@ group("11c", "Installing a snapshot", () => {
     "a snapshot of already committed entries changes nothing and gets an `installed` reply",
     { rules: [17] },
     () => {
-      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
-
       const cases = [
         { log: logOf(1, 1, 2, 2, 3), lastIncludedIndex: 3, lastIncludedTerm: 2 },
         { log: logOf(1, 1, 2, 2, 3), lastIncludedIndex: 4, lastIncludedTerm: 2 },
@@ -287,28 +243,20 @@ group("11c", "Installing a snapshot", () => {
       for (const { log, lastIncludedIndex, lastIncludedTerm } of cases) {
         startingAs(follower({ chapters, log, commitIndex: 4 }), (n1) => {
           n1.handle(installSnapshotFrom("n2", { lastIncludedIndex, lastIncludedTerm }))
-          n1.assertUnchanged()
-          assertSnapshotUnchanged(n1)
-          assertNotRestored(n1)
-          assertChunkReply(n1, { lastIncludedIndex, installed: true })
+          assertOnlyAcknowledged(n1, { lastIncludedIndex })
         })
       }
 
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
       startingAs(follower({ chapters }), (n1) => {
         n1.handle(installSnapshotFrom("n2", upTo7))
         assertSnapshot(n1, upTo7)
 
         n1.handle(installSnapshotFrom("n2", upTo7))
-        n1.assertUnchanged()
-        assertSnapshotUnchanged(n1)
-        assertNotRestored(n1)
-        assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
+        assertOnlyAcknowledged(n1, { lastIncludedIndex: 7 })
 
         n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 6, lastIncludedTerm: 4 }))
-        n1.assertUnchanged()
-        assertSnapshotUnchanged(n1)
-        assertNotRestored(n1)
-        assertChunkReply(n1, { lastIncludedIndex: 6, installed: true })
+        assertOnlyAcknowledged(n1, { lastIncludedIndex: 6 })
       })
     },
   )
@@ -327,10 +275,7 @@ group("11c", "Installing a snapshot", () => {
       for (const { offset, end } of cases) {
         startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 3), commitIndex: 4 }), (n1) => {
           n1.handle(installSnapshotFrom("n2", { ...upTo3, offset, end }))
-          n1.assertUnchanged()
-          assertSnapshotUnchanged(n1)
-          assertNotRestored(n1)
-          assertChunkReply(n1, { lastIncludedIndex: 3, installed: true })
+          assertOnlyAcknowledged(n1, { lastIncludedIndex: 3 })
         })
       }
 
@@ -360,25 +305,15 @@ group("11c", "Installing a snapshot", () => {
       const start = follower({ chapters, log: compacted({ index: 2, term: 1 }, 2) })
 
       const chunks = [
-        installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4 }),
-        installSnapshotFrom("n2", { lastIncludedIndex: 1, lastIncludedTerm: 1 }),
-        installSnapshotFrom("n2", { lastIncludedIndex: 1, lastIncludedTerm: 1, offset: 0, end: 3 }),
+        { lastIncludedIndex: 7, lastIncludedTerm: 4 },
+        { lastIncludedIndex: 1, lastIncludedTerm: 1 },
+        { lastIncludedIndex: 1, lastIncludedTerm: 1, offset: 0, end: 3 },
+        { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 0, end: 100 },
+        { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 100, end: 200 },
       ]
       for (const chunk of chunks) {
         startingAs(start, (n1) => {
-          n1.handle(chunk)
-          n1.assertState({ leader: "n2" })
-          n1.assertElectionTimerReset()
-        })
-      }
-
-      const cases = [
-        { offset: 0, end: 100 },
-        { offset: 100, end: 200 },
-      ]
-      for (const { offset, end } of cases) {
-        startingAs(start, (n1) => {
-          n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, offset, end }))
+          n1.handle(installSnapshotFrom("n2", chunk))
           n1.assertState({ leader: "n2" })
           n1.assertElectionTimerReset()
         })
@@ -425,14 +360,9 @@ group("11c", "Installing a snapshot", () => {
     { rules: [13, 16] },
     () => {
       startingAs(follower({ chapters: ["snapshots", "membership"] }), (n1) => {
-        n1.handle(
-          installSnapshotFrom("n2", {
-            lastIncludedIndex: 7,
-            lastIncludedTerm: 4,
-            configuration: { voters: ["n1", "n2", "n3", "n4", "n5"], oldVoters: [] },
-          }),
-        )
-        n1.assertState({ voters: ["n1", "n2", "n3", "n4", "n5"], oldVoters: [] })
+        const configuration = { voters: ["n1", "n2", "n3", "n4", "n5"], oldVoters: [] }
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, configuration }))
+        n1.assertState(configuration)
       })
 
       const start = followerDuringChange({
@@ -445,15 +375,9 @@ group("11c", "Installing a snapshot", () => {
         n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 1, lastIncludedTerm: 1 }))
         n1.assertState({ voters: ["n1", "n2", "n3", "n4", "n5"], oldVoters: ["n1", "n2", "n3"] })
 
-        n1.handle(
-          installSnapshotFrom("n2", {
-            term: 2,
-            lastIncludedIndex: 2,
-            lastIncludedTerm: 2,
-            configuration: { voters: ["n1", "n2", "n3", "n4"], oldVoters: [] },
-          }),
-        )
-        n1.assertState({ voters: ["n1", "n2", "n3", "n4"], oldVoters: [] })
+        const configuration = { voters: ["n1", "n2", "n3", "n4"], oldVoters: [] }
+        n1.handle(installSnapshotFrom("n2", { term: 2, lastIncludedIndex: 2, lastIncludedTerm: 2, configuration }))
+        n1.assertState(configuration)
       })
     },
   )
@@ -507,11 +431,11 @@ group("11c", "Installing a snapshot", () => {
   test("11c.37", "a chunk that arrives twice is used only once", { rules: [13, 18] }, () => {
     const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
 
-    const cases = [
+    const repeatedChunks = [
       { offset: 0, end: 100 },
       { offset: 100, end: 200 },
     ]
-    for (const { offset, end } of cases) {
+    for (const { offset, end } of repeatedChunks) {
       startingAs(follower({ chapters }), (n1) => {
         n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
         n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }))
@@ -525,12 +449,12 @@ group("11c", "Installing a snapshot", () => {
       })
     }
 
-    const moreCases = [
+    const overlappingChunks = [
       { offset: 100, end: 150 },
       { offset: 150, end: 200 },
       { offset: 150, end: 250 },
     ]
-    for (const { offset, end } of moreCases) {
+    for (const { offset, end } of overlappingChunks) {
       startingAs(follower({ chapters }), (n1) => {
         n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
         n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 150 }))
@@ -604,3 +528,21 @@ group("11c", "Installing a snapshot", () => {
     }
   })
 })
+
+function assertInstalledWithEmptyLog(server: TestServer, snapshot: SnapshotEnd): void {
+  const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot
+  server.assertState({ log: compacted({ index, term }), commitIndex: index, lastApplied: index })
+  assertRestored(server, { lastIncludedIndex: index })
+  assertChunkReply(server, { lastIncludedIndex: index, installed: true })
+}
+
+/** The server has replied that the snapshot is installed, and has changed nothing. */
+function assertOnlyAcknowledged(
+  server: TestServer,
+  { lastIncludedIndex }: Pick<SnapshotEnd, "lastIncludedIndex">,
+): void {
+  server.assertUnchanged()
+  assertSnapshotUnchanged(server)
+  assertNotRestored(server)
+  assertChunkReply(server, { lastIncludedIndex, installed: true })
+}

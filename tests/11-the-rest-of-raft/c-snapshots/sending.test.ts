@@ -31,6 +31,13 @@ import {
 
 const chapters = ["snapshots"] as const
 
+/** n1 leads in term 6. Its snapshot needs several chunks and ends at index 5, and its log has the entries 6 and 7. */
+const leaderWithLongSnapshot = newLeader({
+  chapters,
+  log: compacted({ index: 5, term: 3 }, 4, 4),
+  snapshotLength: 200_000,
+})
+
 group("11c", "Sending a snapshot", () => {
   test("11c.16", "if a follower needs compacted entries, it is sent the snapshot", { rules: [15] }, () => {
     startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), currentTerm: 6 }), (n1) => {
@@ -84,7 +91,7 @@ group("11c", "Sending a snapshot", () => {
   )
 
   test("11c.19", "the next chunk is not sent until the previous one is acknowledged", { rules: [15] }, () => {
-    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 }), (n1) => {
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       assertChunkSent(n1, { to: "n2", offset: 0 })
 
@@ -164,8 +171,7 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.41", "two followers receive the snapshot independently of each other", { rules: [15, 18] }, () => {
-    const start = newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 })
-    startingAs(start, (n1, { network }) => {
+    startingAs(leaderWithLongSnapshot, (n1, { network }) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.handle(snapshotResponseFrom("n2", { received: 1000 }))
       network.loseAll()
@@ -190,7 +196,7 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.42", "every heartbeat resends the current chunk, or asks for it", { rules: [18] }, () => {
-    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 }), (n1) => {
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       assertChunkSent(n1, { to: "n2", offset: 0 })
 
@@ -207,7 +213,7 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.43", "if the follower has lost the chunks it received, the leader resends them", { rules: [18] }, () => {
-    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 }), (n1) => {
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.handle(snapshotResponseFrom("n2", { received: 1000 }))
       n1.ignoreResults()
@@ -223,7 +229,7 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.44", "if a reply reports a higher offset, the leader continues from there", { rules: [18] }, () => {
-    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 }), (n1) => {
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       assertChunkSent(n1, { to: "n2", offset: 0 })
 
@@ -237,7 +243,7 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.45", "a reply that arrives twice counts only once", { rules: [15, 18] }, () => {
-    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 }), (n1) => {
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.ignoreResults()
 
@@ -258,7 +264,7 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.46", "after another compaction, the new snapshot is sent from the beginning", { rules: [18] }, () => {
-    startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 }), (n1) => {
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.handle(snapshotResponseFrom("n2", { received: 1000 }))
       n1.handle(proposal)
@@ -266,6 +272,7 @@ group("11c", "Sending a snapshot", () => {
       n1.compact({ upTo: 7 })
       assertSnapshot(n1, { lastIncludedIndex: 7, lastIncludedTerm: 4 })
 
+      // This reply is about the old snapshot.
       n1.handle(snapshotResponseFrom("n2", { received: 0, lastIncludedIndex: 5 }))
       n1.handle(heartbeatTimeout)
       assertChunkSent(n1, { to: "n2", offset: 0 })
@@ -276,9 +283,8 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.47", "a reply about the old snapshot does not apply to the new one", { rules: [18] }, () => {
-    const start = newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 })
-
-    startingAs(start, (n1) => {
+    // The old snapshot ends at index 5.
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.handle(proposal)
       n1.handle(successFrom("n3", { matchIndex: 8 }))
@@ -291,7 +297,7 @@ group("11c", "Sending a snapshot", () => {
       n1.assertState({ matchIndex: { n2: 0, n3: 8 } })
     })
 
-    startingAs(start, (n1) => {
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.handle(proposal)
       n1.handle(successFrom("n3", { matchIndex: 8 }))
@@ -305,13 +311,7 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.48", "after another election, the snapshot is sent from the beginning", { rules: [15, 18] }, () => {
-    const start = newLeader({
-      chapters,
-      log: compacted({ index: 5, term: 3 }, 4, 4),
-      snapshotLength: 200_000,
-      currentTerm: 6,
-    })
-    startingAs(start, (n1, { network }) => {
+    startingAs(leaderWithLongSnapshot, (n1, { network }) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.handle(snapshotResponseFrom("n2", { received: 1000 }))
       n1.ignoreResults()
@@ -333,13 +333,8 @@ group("11c", "Sending a snapshot", () => {
   })
 
   test("11c.49", "replies from unknown servers or with a stale term change nothing", { rules: [15, 18] }, () => {
-    const start = newLeader({
-      chapters,
-      log: compacted({ index: 5, term: 3 }, 4, 4),
-      snapshotLength: 200_000,
-      currentTerm: 6,
-    })
-    startingAs(start, (n1) => {
+    // n1 leads in term 6, and n9 is not in its cluster.
+    startingAs(leaderWithLongSnapshot, (n1) => {
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
       n1.handle(snapshotResponseFrom("n9", { received: 0 }))
       n1.handle(snapshotResponseFrom("n9", { term: 6, installed: true }))
@@ -369,13 +364,7 @@ group("11c", "Sending a snapshot", () => {
     "one chunk is sent for each heartbeat and for each reply that changes the position, and none for any other event",
     { rules: [15, 18] },
     () => {
-      const start = newLeader({
-        chapters,
-        log: compacted({ index: 5, term: 3 }, 4, 4),
-        snapshotLength: 200_000,
-        currentTerm: 6,
-      })
-      startingAs(start, (n1) => {
+      startingAs(leaderWithLongSnapshot, (n1) => {
         n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
         assertChunkCount(n1, { to: "n2", atMost: 1 })
 
@@ -409,8 +398,7 @@ group("11c", "Sending a snapshot", () => {
         assertChunkSent(n1, { to: "n2", offset: 500 })
       })
 
-      const secondStart = newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength: 200_000 })
-      startingAs(secondStart, (n1) => {
+      startingAs(leaderWithLongSnapshot, (n1) => {
         n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
         n1.handleRepliesFrom("n3", { hasLogUpTo: 0 })
         n1.ignoreResults()

@@ -5,11 +5,14 @@
  * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { test, group, assertEqual } from "#suite"
+import type { Index } from "../../../projects/03-planning/contract.ts"
+import type { Configuration } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { appendEntriesFrom, electionTimeout, successFrom } from "../../support/inputs.ts"
 import { compacted, entries, logOf } from "../../support/raft/build.ts"
 import { clusterWithLeader } from "../support/clusters/initial-states.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { follower, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
+import type { TestServer } from "../support/driver/test-server.ts"
 import { changeMembershipTo, proposal } from "../support/inputs.ts"
 import { assertConfigurationsInLog } from "../support/membership/configuration-entries.ts"
 import { heartbeatAndAcknowledge } from "../support/snapshots/actions.ts"
@@ -86,8 +89,12 @@ group("11c", "Snapshots", () => {
 
   test("11c.4", "the snapshot has the configuration that was in effect after its last entry", { rules: [11] }, () => {
     const start = leaderOfCluster({ chapters: ["snapshots", "membership"], servers: 3 })
+    const old = { voters: ["n1", "n2", "n3"], oldVoters: [] }
+    const joint = { voters: ["n1", "n2"], oldVoters: ["n1", "n2", "n3"] }
+    const final = { voters: ["n1", "n2"], oldVoters: [] }
 
-    startingAs(start, (n1) => {
+    // Entry 3 becomes the joint configuration, and entry 5 the final one. Entries 4 and 6 are commands.
+    const removeN3 = (n1: TestServer) => {
       n1.handle(changeMembershipTo(["n1", "n2"]))
       n1.handle(proposal)
       n1.heartbeatAndSettle({ times: 6 })
@@ -96,68 +103,23 @@ group("11c", "Snapshots", () => {
       n1.handle(proposal)
       n1.heartbeatAndSettle()
       n1.assertState({ commitIndex: 6 })
+    }
 
-      n1.compact({ upTo: 2 })
-      assertSnapshot(n1, {
-        lastIncludedIndex: 2,
-        lastIncludedTerm: 1,
-        configuration: { voters: ["n1", "n2", "n3"], oldVoters: [] },
-      })
-
-      n1.compact({ upTo: 3 })
-      assertSnapshot(n1, {
-        lastIncludedIndex: 3,
-        lastIncludedTerm: 1,
-        configuration: { voters: ["n1", "n2"], oldVoters: ["n1", "n2", "n3"] },
-      })
-
-      n1.compact({ upTo: 4 })
-      assertSnapshot(n1, {
-        lastIncludedIndex: 4,
-        lastIncludedTerm: 1,
-        configuration: { voters: ["n1", "n2"], oldVoters: ["n1", "n2", "n3"] },
-      })
-
-      n1.compact({ upTo: 5 })
-      assertSnapshot(n1, {
-        lastIncludedIndex: 5,
-        lastIncludedTerm: 1,
-        configuration: { voters: ["n1", "n2"], oldVoters: [] },
-      })
-
-      n1.compact({ upTo: 6 })
-      assertSnapshot(n1, {
-        lastIncludedIndex: 6,
-        lastIncludedTerm: 1,
-        configuration: { voters: ["n1", "n2"], oldVoters: [] },
-      })
-      n1.assertState({ voters: ["n1", "n2"] })
+    startingAs(start, (n1) => {
+      removeN3(n1)
+      compactAndAssert(n1, { upTo: 2, configuration: old })
+      compactAndAssert(n1, { upTo: 3, configuration: joint })
+      compactAndAssert(n1, { upTo: 4, configuration: joint })
+      compactAndAssert(n1, { upTo: 5, configuration: final })
+      compactAndAssert(n1, { upTo: 6, configuration: final })
+      n1.assertState({ voters: final.voters })
     })
 
     startingAs(start, (n1) => {
-      n1.handle(changeMembershipTo(["n1", "n2"]))
-      n1.handle(proposal)
-      n1.heartbeatAndSettle({ times: 6 })
-      assertConfigurationsInLog(n1, { count: 2 })
-
-      n1.handle(proposal)
-      n1.heartbeatAndSettle()
-      n1.assertState({ commitIndex: 6 })
-
-      n1.compact({ upTo: 4 })
-      assertSnapshot(n1, {
-        lastIncludedIndex: 4,
-        lastIncludedTerm: 1,
-        configuration: { voters: ["n1", "n2"], oldVoters: ["n1", "n2", "n3"] },
-      })
-      n1.assertState({ voters: ["n1", "n2"] })
-
-      n1.compact({ upTo: 6 })
-      assertSnapshot(n1, {
-        lastIncludedIndex: 6,
-        lastIncludedTerm: 1,
-        configuration: { voters: ["n1", "n2"], oldVoters: [] },
-      })
+      removeN3(n1)
+      compactAndAssert(n1, { upTo: 4, configuration: joint })
+      n1.assertState({ voters: final.voters })
+      compactAndAssert(n1, { upTo: 6, configuration: final })
     })
   })
 
@@ -243,14 +205,8 @@ group("11c", "Snapshots", () => {
 
       startingAs(start, (n1) => {
         n1.compact({ upTo: 3 })
-        n1.handle(
-          appendEntriesFrom("n2", {
-            prevLogIndex: 1,
-            prevLogTerm: 1,
-            entries: entries({ firstIndex: 2, terms: [1, 2, 2, 5] }),
-            leaderCommit: 5,
-          }),
-        )
+        const newEntries = entries({ firstIndex: 2, terms: [1, 2, 2, 5] })
+        n1.handle(appendEntriesFrom("n2", { prevLogIndex: 1, prevLogTerm: 1, entries: newEntries, leaderCommit: 5 }))
         n1.assertState({ log: compacted({ index: 3, term: 2 }, 2, 5) })
         n1.assertReply({ success: true, matchIndex: 5 })
         n1.assertState({ commitIndex: 5 })
@@ -258,22 +214,16 @@ group("11c", "Snapshots", () => {
 
       startingAs(start, (n1) => {
         n1.compact({ upTo: 3 })
-        n1.handle(
-          appendEntriesFrom("n2", {
-            prevLogIndex: 2,
-            prevLogTerm: 1,
-            entries: entries({ firstIndex: 3, terms: [2, 5] }),
-          }),
-        )
+        const newEntries = entries({ firstIndex: 3, terms: [2, 5] })
+        n1.handle(appendEntriesFrom("n2", { prevLogIndex: 2, prevLogTerm: 1, entries: newEntries }))
         n1.assertState({ log: compacted({ index: 3, term: 2 }, 5) })
         n1.assertReply({ success: true, matchIndex: 4 })
       })
 
       startingAs(start, (n1) => {
         n1.compact({ upTo: 3 })
-        n1.handle(
-          appendEntriesFrom("n2", { prevLogIndex: 1, prevLogTerm: 1, entries: entries({ firstIndex: 2, terms: [1] }) }),
-        )
+        const newEntries = entries({ firstIndex: 2, terms: [1] })
+        n1.handle(appendEntriesFrom("n2", { prevLogIndex: 1, prevLogTerm: 1, entries: newEntries }))
         n1.assertState({ log: compacted({ index: 3, term: 2 }, 2) })
         n1.assertReply({ success: true, matchIndex: 3 })
       })
@@ -292,3 +242,12 @@ group("11c", "Snapshots", () => {
     })
   })
 })
+
+/** Compacts a log whose entries are all from term 1, and checks that the snapshot has this configuration. */
+function compactAndAssert(
+  server: TestServer,
+  { upTo, configuration }: { readonly upTo: Index; readonly configuration: Configuration },
+): void {
+  server.compact({ upTo })
+  assertSnapshot(server, { lastIncludedIndex: upTo, lastIncludedTerm: 1, configuration })
+}

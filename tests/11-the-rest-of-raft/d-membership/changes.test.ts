@@ -1,6 +1,7 @@
 /**
  * Tests unusual membership changes (chapter 4): repeated and replaced requests, servers that join or leave, and changes
  * together with other chapters. `configurations.test.ts` has the basic cases.
+ * `../support/membership/rules.ts` also checks every step.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -27,8 +28,6 @@ import { checkInterleavings } from "../support/random-walks/interleavings.ts"
 import { addReplicationModels, runRandomReplicationWalks } from "../support/random-walks/replication-walk.ts"
 
 const chapters = ["membership"] as const
-
-// In addition to the assertions of these tests, `rules.ts` checks every step against the chapter's rules.
 
 group("11d", "Every kind of change", () => {
   test(
@@ -73,10 +72,11 @@ group("11d", "Every kind of change", () => {
   )
 
   test("11d.33", "requesting the list that is in effect is a change like any other", { rules: [26] }, () => {
-    for (const voters of [
+    const sameVoters = [
       ["n1", "n2", "n3"],
       ["n3", "n1", "n2"],
-    ]) {
+    ]
+    for (const voters of sameVoters) {
       startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { allServers }) => {
         n1.handle(changeMembershipTo(voters))
         n1.assertNotDeclined()
@@ -103,12 +103,12 @@ group("11d", "Every kind of change", () => {
   })
 
   test("11d.34", "a request that is declined does not disturb the change that is waiting", { rules: [26, 28] }, () => {
-    for (const voters of [[], ["n1", "n1"]]) {
+    for (const invalidVoters of [[], ["n1", "n1"]]) {
       startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
         n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
         n1.assertNotDeclined()
 
-        n1.handle(changeMembershipTo(voters))
+        n1.handle(changeMembershipTo(invalidVoters))
         n1.assertDeclined()
 
         n1.heartbeatAndSettle({ times: 6 })
@@ -118,6 +118,7 @@ group("11d", "Every kind of change", () => {
   })
 
   test("11d.35", "a new server need not have the entries that were appended after the request", { rules: [28] }, () => {
+    // When the request arrives, n1's log ends at index 2.
     const start = leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] })
 
     startingAs(start, (n1) => {
@@ -150,8 +151,9 @@ group("11d", "Every kind of change", () => {
         n1.assertNotDeclined()
 
         n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
-        n1.assertDeclined()
+        n1.assertDeclined() // this answers the first request
 
+        // Two entries would have been enough for the first request, but the log has three now.
         n1.handle(successFrom("n4", { matchIndex: 2 }))
         assertConfigurationsInLog(n1, { count: 0 })
       })
@@ -174,8 +176,9 @@ group("11d", "Every kind of change", () => {
         const isDone = (id: string): boolean => !voters.includes(id) || cluster.node(id).commitIndex >= end
         cluster.heartbeatRounds(first, 8, ({ id }) => isDone(id))
         const late = servers(5).filter((id) => !isDone(id))
-        if (late.length > 0)
+        if (late.length > 0) {
           assertEqual(late, [], `${cluster.trace()}\nnew voters that have not committed the next command`)
+        }
       }
     }
   })
@@ -223,6 +226,7 @@ group("11d", "Every kind of change", () => {
     const start = leaderOfCluster({ chapters: ["membership", "prevote"], servers: 4, voters: ["n1", "n2", "n3"] })
     startingAs(start, (n1) => {
       n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
+      // No reply arrives between the two timeouts, so check-quorum makes n1 step down.
       n1.timeOut({ times: 2 })
       n1.assertState({ role: "follower" })
       n1.assertDeclined()
@@ -306,23 +310,13 @@ group("11d", "Every kind of change", () => {
 
   test("11d.52", "if no configuration is left in the log, the snapshot's is in effect", { rules: [21, 28, 29] }, () => {
     startingAs(follower({ chapters: ["membership", "snapshots"] }), (n1) => {
-      n1.handle(
-        installSnapshotFrom("n2", {
-          lastIncludedIndex: 7,
-          lastIncludedTerm: 4,
-          configuration: { voters: ["n2", "n4"], oldVoters: ["n1", "n2"] },
-        }),
-      )
-      n1.assertState({ voters: ["n2", "n4"], oldVoters: ["n1", "n2"] })
+      const joint = { voters: ["n2", "n4"], oldVoters: ["n1", "n2"] }
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, configuration: joint }))
+      n1.assertState(joint)
 
-      n1.handle(
-        installSnapshotFrom("n2", {
-          lastIncludedIndex: 9,
-          lastIncludedTerm: 4,
-          configuration: { voters: ["n2", "n4"], oldVoters: [] },
-        }),
-      )
-      n1.assertState({ voters: ["n2", "n4"], oldVoters: [] })
+      const final = { voters: ["n2", "n4"], oldVoters: [] }
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 9, lastIncludedTerm: 4, configuration: final }))
+      n1.assertState(final)
 
       n1.timeOut()
       n1.assertState({ role: "follower" })
@@ -337,15 +331,9 @@ group("11d", "Every kind of change", () => {
         oldVoters: ["n1", "n2", "n3"],
       })
       startingAs(start, (n1) => {
-        n1.handle(
-          installSnapshotFrom("n2", {
-            term: 2,
-            lastIncludedIndex,
-            lastIncludedTerm: 2,
-            configuration: { voters: ["n1", "n5"], oldVoters: [] },
-          }),
-        )
-        n1.assertState({ voters: ["n1", "n5"], oldVoters: [] })
+        const configuration = { voters: ["n1", "n5"], oldVoters: [] }
+        n1.handle(installSnapshotFrom("n2", { term: 2, lastIncludedIndex, lastIncludedTerm: 2, configuration }))
+        n1.assertState(configuration)
       })
     }
 

@@ -1,6 +1,6 @@
 /**
- * Tests elections while the membership changes (chapter 4). `../support/membership/rules.ts` also checks
- * every step.
+ * Tests elections while the membership changes (chapter 4).
+ * `../support/membership/rules.ts` also checks every step.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -46,12 +46,8 @@ group("11d", "Starting an election", () => {
   test("11d.46", "a voter being removed can start elections until the change is committed", { rules: [30] }, () => {
     // An entry makes n1 the only voter. n2 and n3 receive that entry but n1 does not, and the server that sent it is
     // gone.
-    const cluster = followerDuringChange({
-      chapters,
-      servers: 3,
-      voters: ["n1"],
-      oldVoters: ["n1", "n2", "n3"],
-    }).build()
+    const start = followerDuringChange({ chapters, servers: 3, voters: ["n1"], oldVoters: ["n1", "n2", "n3"] })
+    const cluster = start.build()
     const { base, entries } = cluster.node("n1").log
     const last = { term: 1, command: { type: "configuration", voters: ["n1"], oldVoters: [] } }
     const gone = leader("n4", { log: { base, entries: [...entries, last] } })
@@ -119,17 +115,13 @@ group("11d", "Starting an election", () => {
   })
 
   test("11d.54", "a server that is joining or leaving starts an election after TimeoutNow", { rules: [29, 30] }, () => {
-    const starts = [
-      followerDuringChange({ chapters: ["membership", "transfer"], servers: 3, voters: ["n2", "n3"] }),
-      followerDuringChange({
-        chapters: ["membership", "transfer"],
-        servers: 3,
-        voters: ["n2", "n3"],
-        oldVoters: ["n1", "n2"],
-      }),
-      followerDuringChange({ chapters: ["membership", "transfer"], servers: 3, oldVoters: ["n2", "n3"] }),
+    const cases = [
+      { voters: ["n2", "n3"], oldVoters: [] },
+      { voters: ["n2", "n3"], oldVoters: ["n1", "n2"] },
+      { voters: ["n1", "n2", "n3"], oldVoters: ["n2", "n3"] },
     ]
-    for (const start of starts) {
+    for (const { voters, oldVoters } of cases) {
+      const start = followerDuringChange({ chapters: ["membership", "transfer"], servers: 3, voters, oldVoters })
       startingAs(start, (n1) => {
         n1.handle(timeoutNowFrom("n2"))
         n1.assertState({ role: "candidate" })

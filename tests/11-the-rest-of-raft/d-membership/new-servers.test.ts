@@ -1,6 +1,6 @@
 /**
- * Tests how new servers join a cluster (chapter 4). `../support/membership/rules.ts` also checks
- * every step.
+ * Tests how new servers join a cluster (chapter 4).
+ * `../support/membership/rules.ts` also checks every step.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -60,6 +60,7 @@ group("11d", "New servers", () => {
 
   test("11d.21", "servers that are catching up do not count towards a majority", { rules: [28] }, () => {
     startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1, { n4, network }) => {
+      // Only n4 is reachable. The change keeps waiting for n5, so n4 does not become a voter.
       network.partition("n2", "n3", "n5")
       n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4", "n5"]))
       n1.heartbeatAndSettle({ times: 4 })
@@ -77,44 +78,25 @@ group("11d", "New servers", () => {
     "if a new server never starts, the change that adds it can be replaced by another",
     { rules: [28] },
     () => {
-      startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
-        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n9"]))
-        n1.heartbeatAndSettle({ times: 3 })
-        n1.assertNotDeclined()
+      const cases = [
+        { voters: ["n1", "n2", "n3"], added: "n4", peers: ["n2", "n3", "n4"] },
+        { voters: ["n1", "n2"], added: "n3", peers: ["n2", "n3"] },
+        { voters: ["n1"], added: "n2", peers: ["n2"] },
+      ]
+      for (const { voters, added, peers } of cases) {
+        startingAs(leaderOfCluster({ chapters, servers: voters.length + 1, voters }), (n1) => {
+          n1.handle(changeMembershipTo([...voters, "n9"])) // n9 never starts
+          n1.heartbeatAndSettle({ times: 3 })
+          n1.assertNotDeclined()
 
-        n1.handle(changeMembershipTo(["n1", "n2", "n3", "n4"]))
-        n1.assertDeclined()
+          n1.handle(changeMembershipTo([...voters, added]))
+          n1.assertDeclined() // this answers the first request
 
-        n1.heartbeatAndSettle({ times: 6 })
-        n1.assertState({ voters: ["n1", "n2", "n3", "n4"], oldVoters: [] })
-        n1.assertPeers(["n2", "n3", "n4"])
-      })
-
-      startingAs(leaderOfCluster({ chapters, servers: 3, voters: ["n1", "n2"] }), (n1) => {
-        n1.handle(changeMembershipTo(["n1", "n2", "n9"]))
-        n1.heartbeatAndSettle({ times: 3 })
-        n1.assertNotDeclined()
-
-        n1.handle(changeMembershipTo(["n1", "n2", "n3"]))
-        n1.assertDeclined()
-
-        n1.heartbeatAndSettle({ times: 6 })
-        n1.assertState({ voters: ["n1", "n2", "n3"], oldVoters: [] })
-        n1.assertPeers(["n2", "n3"])
-      })
-
-      startingAs(leaderOfCluster({ chapters, servers: 2, voters: ["n1"] }), (n1) => {
-        n1.handle(changeMembershipTo(["n1", "n9"]))
-        n1.heartbeatAndSettle({ times: 3 })
-        n1.assertNotDeclined()
-
-        n1.handle(changeMembershipTo(["n1", "n2"]))
-        n1.assertDeclined()
-
-        n1.heartbeatAndSettle({ times: 6 })
-        n1.assertState({ voters: ["n1", "n2"], oldVoters: [] })
-        n1.assertPeers(["n2"])
-      })
+          n1.heartbeatAndSettle({ times: 6 })
+          n1.assertState({ voters: [...voters, added], oldVoters: [] })
+          n1.assertPeers(peers)
+        })
+      }
     },
   )
 
@@ -244,6 +226,7 @@ group("11d", "New servers", () => {
         assertConfigurationsInLog(n1, { count: 2 })
         n1.assertPeers(["n2", "n3"])
 
+        // This fails unless n1 goes back to the start of its log.
         n1.handleRepliesFrom("n3", { hasLogUpTo: 0 })
         n1.assertState({ role: "leader" })
       })

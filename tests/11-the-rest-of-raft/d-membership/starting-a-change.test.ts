@@ -1,6 +1,6 @@
 /**
- * Tests when a leader starts a membership change (chapter 4). `../support/membership/rules.ts` also checks
- * every step.
+ * Tests when a leader starts a membership change (chapter 4).
+ * `../support/membership/rules.ts` also checks every step.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.

@@ -1,6 +1,6 @@
 /**
- * Tests joint consensus, which needs two majorities (chapter 4). `../support/membership/rules.ts` also checks
- * every step.
+ * Tests joint consensus, which needs two majorities (chapter 4).
+ * `../support/membership/rules.ts` also checks every step.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -15,32 +15,34 @@ import { deliverUntil } from "../support/membership/configuration-entries.ts"
 
 const chapters = ["membership"] as const
 
+/** Six followers, whose logs end with this joint configuration. None knows whether it is committed. */
+const changeFromN123ToN456 = followerDuringChange({
+  chapters,
+  servers: 6,
+  voters: ["n4", "n5", "n6"],
+  oldVoters: ["n1", "n2", "n3"],
+})
+
 group("11d", "Two majorities", () => {
   test(
     "11d.4",
     "in a joint configuration, winning only one of the two majorities is not enough",
     { rules: [22] },
     () => {
-      const start = followerDuringChange({
-        chapters,
-        servers: 6,
-        voters: ["n4", "n5", "n6"],
-        oldVoters: ["n1", "n2", "n3"],
-      })
-
-      for (const senders of [
+      const tooFewVotes = [
         ["n2", "n3"],
         ["n2", "n3", "n4"],
         ["n4", "n5", "n6"],
-      ]) {
-        startingAs(start, (n1) => {
+      ]
+      for (const senders of tooFewVotes) {
+        startingAs(changeFromN123ToN456, (n1) => {
           n1.timeOut()
           for (const id of senders) n1.handle(voteFrom(id, { voteGranted: true }))
           n1.assertState({ role: "candidate" })
         })
       }
 
-      startingAs(start, (n1) => {
+      startingAs(changeFromN123ToN456, (n1) => {
         n1.timeOut()
         for (const id of ["n2", "n4", "n5"]) n1.handle(voteFrom(id, { voteGranted: true }))
         n1.assertState({ role: "leader" })
@@ -49,18 +51,12 @@ group("11d", "Two majorities", () => {
   )
 
   test("11d.5", "in a joint configuration, one majority is not enough to commit an entry", { rules: [22, 23] }, () => {
-    const start = followerDuringChange({
-      chapters,
-      servers: 6,
-      voters: ["n4", "n5", "n6"],
-      oldVoters: ["n1", "n2", "n3"],
-    })
-
-    for (const to of [
+    const unreachableServers = [
       ["n4", "n5", "n6"],
       ["n2", "n3"],
-    ]) {
-      startingAs(start, (n1, { network }) => {
+    ]
+    for (const to of unreachableServers) {
+      startingAs(changeFromN123ToN456, (n1, { network }) => {
         n1.timeOut()
         network.deliverAllExcept({ type: "AppendEntries" })
         n1.assertState({ role: "leader" })
@@ -73,7 +69,8 @@ group("11d", "Two majorities", () => {
       })
     }
 
-    startingAs(start, (n1, { network }) => {
+    // With a majority of each list, the joint configuration is committed, so n1 appends the final one.
+    startingAs(changeFromN123ToN456, (n1, { network }) => {
       n1.timeOut()
       network.deliverAllExcept({ type: "AppendEntries" })
       n1.assertState({ role: "leader" })
@@ -87,22 +84,11 @@ group("11d", "Two majorities", () => {
   })
 
   test("11d.6", "a new leader finishes a change it finds in its log", { rules: [23] }, () => {
-    const start = followerDuringChange({
-      chapters,
-      servers: 6,
-      voters: ["n4", "n5", "n6"],
-      oldVoters: ["n1", "n2", "n3"],
-    })
-    startingAs(start, (n1, { n2, n4, n5, n6, network }) => {
+    startingAs(changeFromN123ToN456, (n1, { n2, n4, n5, n6, network }) => {
       n2.timeOut()
       network.settle()
       n2.heartbeatAndSettle({ times: 6 })
-      n4.assertState({ voters: ["n4", "n5", "n6"] })
-      n5.assertState({ voters: ["n4", "n5", "n6"] })
-      n6.assertState({ voters: ["n4", "n5", "n6"] })
-      n4.assertState({ oldVoters: [] })
-      n5.assertState({ oldVoters: [] })
-      n6.assertState({ oldVoters: [] })
+      for (const server of [n4, n5, n6]) server.assertState({ voters: ["n4", "n5", "n6"], oldVoters: [] })
     })
   })
 
@@ -111,13 +97,7 @@ group("11d", "Two majorities", () => {
     "a new leader does not finish a change before the joint configuration is committed",
     { rules: [23] },
     () => {
-      const start = followerDuringChange({
-        chapters,
-        servers: 6,
-        voters: ["n4", "n5", "n6"],
-        oldVoters: ["n1", "n2", "n3"],
-      })
-      startingAs(start, (n1, { network }) => {
+      startingAs(changeFromN123ToN456, (n1, { network }) => {
         n1.timeOut()
         network.deliverAllExcept({ type: "AppendEntries" })
         n1.handle(heartbeatTimeout)
@@ -138,6 +118,7 @@ group("11d", "Two majorities", () => {
         network.loseAll()
         n1.assertLastIndex(4)
 
+        // Entry 4 is the final configuration, which cannot be committed without n3.
         for (let i = 0; i < 5; i++) {
           n1.handle(heartbeatTimeout)
           network.deliverAllExcept({ to: ["n3"] })

@@ -1,5 +1,6 @@
 /**
- * Tests reads (chapter 5) in large numbers, and against the model in `model.ts`, with random and interleaved events.
+ * Tests reads (chapter 5) in large numbers, and against a model, with random and interleaved events.
+ * `assertReads` names reads by their order in the test, so `served: [1]` is about the first `read()`.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.

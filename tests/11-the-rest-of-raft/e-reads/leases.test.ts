@@ -1,6 +1,7 @@
 /**
- * Tests leases (rule 38): for a while after a round of Confirms, a leader serves reads without another round. In the
- * rows, `lease 100` is the length of the lease and `read 1000` is a read at time 1000, both in milliseconds.
+ * Tests leases (rule 38): for a while after a round of Confirms, a leader serves reads without another round.
+ * `lease` is its length, and `now` is the time of a read, both in milliseconds.
+ * `assertReads` names reads by their order in the test, so `served: [1]` is about the first `read()`.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -215,7 +216,7 @@ group("11e", "Leases", () => {
       network.settle()
       n1.handle(transferLeadershipTo("n2"))
       assertReads(n1, { served: [1] })
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
 
       n1.read({ now: 1010 })
       assertReads(n1, { waiting: [2] })
@@ -232,7 +233,7 @@ group("11e", "Leases", () => {
         network.settle()
         n1.handle(transferLeadershipTo("n2"))
         assertReads(n1, { served: [1] })
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
 
         n1.handle(electionTimeout)
         n1.read({ now: 1010 })
@@ -249,7 +250,7 @@ group("11e", "Leases", () => {
   test("11e.48", "leases resume in a later term", { rules: [38] }, () => {
     startingAs(leaderOfCluster({ chapters: ["reads", "transfer"], servers: 3, lease: 100 }), (n1, { network }) => {
       n1.handle(transferLeadershipTo("n2"))
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
 
       n1.learnOfNewerTerm()
       network.loseAll()

@@ -1,6 +1,7 @@
 /**
  * Tests reads that bypass the log (chapter 5). Before a leader serves a read, it makes sure that it still leads, with a
  * "round": it sends Confirm to the other voters, and waits for a majority of replies.
+ * `assertReads` names reads by their order in the test, so `served: [1]` is about the first `read()`.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -9,6 +10,7 @@ import { group, test } from "#suite"
 import { electionTimeout, heartbeatTimeout, requestVoteFrom } from "../../support/inputs.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { follower, leaderOfCluster } from "../support/driver/starts.ts"
+import type { TestServer } from "../support/driver/test-server.ts"
 import { changeMembershipTo, confirmFrom, confirmResponseFrom } from "../support/inputs.ts"
 import {
   assertNoStaleTermSent,
@@ -114,16 +116,16 @@ group("11e", "Reads", () => {
     })
 
     const cases = [
-      { senders: ["n2", "n3"], from: "n4" },
-      { senders: ["n4", "n5"], from: "n3" },
+      { ofOneList: ["n2", "n3"], ofOtherList: "n4" },
+      { ofOneList: ["n4", "n5"], ofOtherList: "n3" },
     ]
-    for (const { senders, from } of cases) {
+    for (const { ofOneList, ofOtherList } of cases) {
       startingAs(start, (n1) => {
         n1.read()
-        for (const id of senders) n1.handle(confirmResponseFrom(id))
+        for (const id of ofOneList) n1.handle(confirmResponseFrom(id))
         assertReads(n1, { waiting: [1] })
 
-        n1.handle(confirmResponseFrom(from))
+        n1.handle(confirmResponseFrom(ofOtherList))
         assertReads(n1, { served: [1] })
       })
     }
@@ -145,6 +147,7 @@ group("11e", "Reads", () => {
         network.partition("n2", "n3")
         n1.handle(heartbeatTimeout)
 
+        // n4 and n5 catch up, so n1 appends the joint configuration while the round is still open.
         for (let i = 0; i < 4; i++) {
           n1.handle(heartbeatTimeout)
           network.lose({ type: "Confirm" })
@@ -178,37 +181,23 @@ group("11e", "Reads", () => {
   })
 
   test("11e.10", "replies from an earlier term do not count, regardless of their round", { rules: [32] }, () => {
-    const start = leaderOfCluster({ chapters, servers: 3 })
+    const waysToStepDown = [(n1: TestServer) => n1.restart(), (n1: TestServer) => n1.learnOfNewerTerm()]
+    for (const stepDown of waysToStepDown) {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+        n1.read()
+        stepDown(n1)
+        network.loseAll()
+        n1.winElection()
 
-    startingAs(start, (n1, { network }) => {
-      n1.read()
-      n1.restart()
-      network.loseAll()
-      n1.winElection()
+        n1.heartbeatAndSettle()
+        n1.read()
+        for (const id of ["n2", "n3"]) n1.handle(confirmResponseFrom(id, { term: 1 }))
+        assertReads(n1, { waiting: [2] })
 
-      n1.heartbeatAndSettle()
-      n1.read()
-      for (const id of ["n2", "n3"]) n1.handle(confirmResponseFrom(id, { term: 1 }))
-      assertReads(n1, { waiting: [2] })
-
-      n1.handle(confirmResponseFrom("n2"))
-      assertReads(n1, { served: [2] })
-    })
-
-    startingAs(start, (n1, { network }) => {
-      n1.read()
-      n1.learnOfNewerTerm()
-      network.loseAll()
-      n1.winElection()
-
-      n1.heartbeatAndSettle()
-      n1.read()
-      for (const id of ["n2", "n3"]) n1.handle(confirmResponseFrom(id, { term: 1 }))
-      assertReads(n1, { waiting: [2] })
-
-      n1.handle(confirmResponseFrom("n2"))
-      assertReads(n1, { served: [2] })
-    })
+        n1.handle(confirmResponseFrom("n2"))
+        assertReads(n1, { served: [2] })
+      })
+    }
   })
 
   test("11e.11", "replies from before a leader was deposed do not count when it leads again", { rules: [32] }, () => {

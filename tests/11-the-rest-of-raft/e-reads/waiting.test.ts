@@ -1,5 +1,6 @@
 /**
  * Tests reads that a leader cannot serve yet (chapter 5). `reads.test.ts` explains what a round is.
+ * `assertReads` names reads by their order in the test, so `served: [1]` is about the first `read()`.
  *
  * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -49,6 +50,7 @@ group("11e", "Reads that wait", () => {
   })
 
   test("11e.16", "a leader does not serve reads until an entry from its own term is committed", { rules: [33] }, () => {
+    // On being elected, n1 has appended a no-op entry, at index 3.
     startingAs(newLeader({ chapters, log: logOf(1, 4) }), (n1) => {
       n1.read()
       n1.handle(confirmResponseFrom("n2"))
@@ -69,6 +71,7 @@ group("11e", "Reads that wait", () => {
     "if a step both applies entries and serves a read, the entries are applied first",
     { rules: [33] },
     () => {
+      // On being elected, n1 has appended a no-op entry, at index 3.
       startingAs(newLeader({ chapters, log: logOf(1, 4) }), (n1) => {
         n1.read()
         n1.handle(confirmResponseFrom("n2"))
@@ -100,7 +103,7 @@ group("11e", "Reads that wait", () => {
       n1.handle(proposal)
       n1.read()
       n1.handle(confirmResponseFrom("n2"))
-      n1.handle(successFrom("n2", { matchIndex: 3 }))
+      n1.handle(successFrom("n2", { matchIndex: 3 })) // commits the no-op entry, but not the command
       assertReads(n1, { served: [1] })
     })
   })
@@ -150,6 +153,7 @@ group("11e", "Reads that wait", () => {
   )
 
   test("11e.22", "each read gets one reply, even if every message arrives twice or late", { rules: [36] }, () => {
+    // The cluster itself fails the test if a read gets a second reply.
     startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
       for (let i = 0; i < 2; i++) n1.read()
       for (let i = 0; i < 4; i++) {
@@ -181,6 +185,7 @@ group("11e", "Reads that wait", () => {
     "a leader that steps down without a new term also replies to all pending reads",
     { rules: [35, 36] },
     () => {
+      // No reply arrives between the two timeouts, so check-quorum makes n1 step down.
       startingAs(leaderOfCluster({ chapters: ["reads", "prevote"], servers: 3 }), (n1) => {
         n1.handle(electionTimeout)
         for (let i = 0; i < 2; i++) n1.read()

@@ -1,6 +1,6 @@
 /**
- * Tests pre-vote, check-quorum and leadership transfer (chapter 6) against the models in `model.ts`, with random and
- * interleaved events.
+ * Tests pre-vote, check-quorum and leadership transfer (chapter 6) against the models in `../support/prevote/model.ts`,
+ * with random and interleaved events.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.

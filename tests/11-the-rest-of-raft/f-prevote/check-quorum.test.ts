@@ -1,5 +1,6 @@
 /**
- * Tests check-quorum (chapter 6).
+ * Tests check-quorum (chapter 6): at each `electionTimeout`, a leader steps down unless a majority has replied since
+ * the previous one. Most tests begin with such a timeout, so that the replies from their start no longer count.
  *
  * An assertion covers the inputs since the previous assertions.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -83,7 +84,7 @@ group("11f", "Check-quorum", () => {
         }
         assertStillLeads(n1)
 
-        for (const id of ["n4", "n4", "n4"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+        n1.handle(successFrom("n4", { matchIndex: 0 }), { times: 3 })
         n1.timeOut()
         assertSteppedDownInSameTerm(n1)
       })
@@ -125,7 +126,6 @@ group("11f", "Check-quorum", () => {
         startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
           n1.handle(electionTimeout)
           n1.handle(reply)
-
           n1.handle(electionTimeout)
           assertStillLeads(n1)
         })
@@ -141,7 +141,6 @@ group("11f", "Check-quorum", () => {
         startingAs(leaderOfCluster({ chapters, servers: 3, voters: ["n1", "n2", "n3"] }), (n1) => {
           n1.handle(electionTimeout)
           n1.handle(reply)
-
           n1.handle(electionTimeout)
           assertStillLeads(n1)
         })
@@ -245,7 +244,6 @@ group("11f", "Check-quorum", () => {
   })
 
   test("11f.37", "a leader that has stepped down sends no more chunks of its snapshot", { rules: [44] }, () => {
-    // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No chunk arrives, so n1 is still sending it.
     startingAs(leaderOfCluster({ chapters: ["prevote", "snapshots"], servers: 3 }), (n1, { network }) => {
       network.partition("n3")
       n1.handle(proposal, { times: 3 })
@@ -253,6 +251,8 @@ group("11f", "Check-quorum", () => {
       n1.compact()
       network.heal()
 
+      // Six heartbeats give n1 ample time to find that n3 needs its snapshot. No chunk arrives, so n1 is still sending
+      // it.
       for (let i = 0; i < 6; i++) {
         n1.handle(heartbeatTimeout)
         network.deliverAllExcept({ type: "InstallSnapshot" })

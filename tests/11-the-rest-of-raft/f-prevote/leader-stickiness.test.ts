@@ -1,5 +1,5 @@
 /**
- * Tests leader stickiness (chapter 6).
+ * Tests leader stickiness (chapter 6): a server that has recently heard from a leader ignores candidates.
  *
  * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -108,8 +108,6 @@ group("11f", "Leader stickiness", () => {
     "AppendEntries, InstallSnapshot and Confirm all count as hearing from a leader",
     { rules: [40] },
     () => {
-      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
-
       const messages = [
         appendEntriesFrom("n2"),
         confirmFrom("n2"),
@@ -122,13 +120,14 @@ group("11f", "Leader stickiness", () => {
         })
       }
 
-      const moreMessages = [
+      const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
+      const unusualMessages = [
         installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }),
         installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 200 }),
         installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 1 }),
         appendEntriesFrom("n9"),
       ]
-      for (const message of moreMessages) {
+      for (const message of unusualMessages) {
         const start = followerOfSilentLeader({
           chapters,
           log: compacted({ index: 5, term: 2 }),
@@ -161,9 +160,8 @@ group("11f", "Leader stickiness", () => {
       }
 
       startingAs(followerOfSilentLeader({ chapters }), (n1) => {
-        n1.handle(
-          appendEntriesFrom("n2", { prevLogIndex: 2, prevLogTerm: 5, entries: entries({ firstIndex: 3, terms: [5] }) }),
-        )
+        const newEntries = entries({ firstIndex: 3, terms: [5] })
+        n1.handle(appendEntriesFrom("n2", { prevLogIndex: 2, prevLogTerm: 5, entries: newEntries }))
         assertIgnoresCandidates(n1)
       })
 
@@ -206,12 +204,7 @@ group("11f", "Leader stickiness", () => {
       })
     }
 
-    const moreMessages = [
-      appendEntriesFrom("n2"),
-      confirmFrom("n2"),
-      installSnapshotFrom("n2", { lastIncludedIndex: 3, lastIncludedTerm: 1 }),
-    ]
-    for (const message of moreMessages) {
+    for (const message of messages) {
       startingAs(start, (n1) => {
         n1.handle(message)
         n1.handle(minimumElectionTimeout)

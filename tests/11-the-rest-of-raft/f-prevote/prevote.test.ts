@@ -1,5 +1,6 @@
 /**
- * Tests pre-vote (chapter 6).
+ * Tests pre-vote (chapter 6): before a server starts an election, it asks whether it could win. A message's
+ * `proposedTerm` is one more than its term, unless the test names it.
  *
  * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -118,6 +119,7 @@ group("11f", "Pre-vote", () => {
       assertElectionStarted(n1)
     })
 
+    // The timeout with which this start ends is all that a sole voter needs.
     startingAs(followerInPreVote({ chapters, voters: ["n1"], currentTerm: 5 }), (n1) => {
       n1.assertState({ role: "leader", currentTerm: 6 })
     })
@@ -125,15 +127,15 @@ group("11f", "Pre-vote", () => {
 
   test("11f.17", "in a joint configuration, both majorities are needed", { rules: [41] }, () => {
     const cases = [
-      { senders: ["n2", "n3"], from: "n5" },
-      { senders: ["n4", "n5"], from: "n2" },
+      { ofOneList: ["n2", "n3"], ofOtherList: "n5" },
+      { ofOneList: ["n4", "n5"], ofOtherList: "n2" },
     ]
-    for (const { senders, from } of cases) {
+    for (const { ofOneList, ofOtherList } of cases) {
       startingAs(followerInPreVote({ chapters, voters: ["n1", "n4", "n5"], oldVoters: ["n1", "n2", "n3"] }), (n1) => {
-        for (const id of senders) n1.handle(preVoteResponseFrom(id, { voteGranted: true }))
+        for (const id of ofOneList) n1.handle(preVoteResponseFrom(id, { voteGranted: true }))
         assertNoElectionStarted(n1)
 
-        n1.handle(preVoteResponseFrom(from, { voteGranted: true }))
+        n1.handle(preVoteResponseFrom(ofOtherList, { voteGranted: true }))
         assertElectionStarted(n1)
       })
     }
@@ -172,26 +174,28 @@ group("11f", "Pre-vote", () => {
   })
 
   test("11f.20", "a PreVote is granted only for a newer term, and only for an up-to-date log", { rules: [42] }, () => {
-    const messages = [
-      preVoteFrom("n2", { proposedTerm: 5, lastLogIndex: 3, lastLogTerm: 3 }),
-      preVoteFrom("n2", { lastLogIndex: 2, lastLogTerm: 3 }),
-      preVoteFrom("n2", { lastLogIndex: 5, lastLogTerm: 2 }),
+    const start = followerOfSilentLeader({ chapters, log: logOf(1, 3, 3), currentTerm: 5 })
+
+    const refused = [
+      { proposedTerm: 5, lastLogIndex: 3, lastLogTerm: 3 },
+      { lastLogIndex: 2, lastLogTerm: 3 },
+      { lastLogIndex: 5, lastLogTerm: 2 },
     ]
-    for (const message of messages) {
-      startingAs(followerOfSilentLeader({ chapters, log: logOf(1, 3, 3), currentTerm: 5 }), (n1) => {
-        n1.handle(message)
+    for (const fields of refused) {
+      startingAs(start, (n1) => {
+        n1.handle(preVoteFrom("n2", fields))
         assertPreVoteRefused(n1)
       })
     }
 
-    const cases = [
+    const granted = [
       { lastLogIndex: 3, lastLogTerm: 3 },
       { lastLogIndex: 1, lastLogTerm: 4 },
       { lastLogIndex: 7, lastLogTerm: 3 },
     ]
-    for (const { lastLogIndex, lastLogTerm } of cases) {
-      startingAs(followerOfSilentLeader({ chapters, log: logOf(1, 3, 3) }), (n1) => {
-        n1.handle(preVoteFrom("n2", { lastLogIndex, lastLogTerm }))
+    for (const fields of granted) {
+      startingAs(start, (n1) => {
+        n1.handle(preVoteFrom("n2", fields))
         assertPreVoteGranted(n1)
       })
     }
@@ -249,9 +253,11 @@ group("11f", "Pre-vote", () => {
       for (const id of ["n4", "n5"]) n1.handle(preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }))
       assertNoElectionStarted(n1)
 
+      // The new pre-vote is for term 9, so only the last of these replies counts.
       n1.handle(electionTimeout)
-      for (const id of ["n2", "n3", "n4", "n5"])
+      for (const id of ["n2", "n3", "n4", "n5"]) {
         n1.handle(preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }))
+      }
       n1.handle(preVoteResponseFrom("n4", { voteGranted: true }))
       assertNoElectionStarted(n1)
 

@@ -18,7 +18,11 @@ import {
   transferLeadershipTo,
 } from "../support/inputs.ts"
 import { assertConfigurationsInLog, deliverUntil } from "../support/membership/configuration-entries.ts"
-import { assertAllLogsAsLongAs, assertEventualTimeoutNow } from "../support/prevote/assertions.ts"
+import {
+  assertAllLogsAsLongAs,
+  assertEventualTimeoutNow,
+  assertNoEventualTimeoutNow,
+} from "../support/prevote/assertions.ts"
 import { assertReads } from "../support/reads/assertions.ts"
 import { assertSnapshot } from "../support/snapshots/assertions.ts"
 
@@ -90,8 +94,8 @@ group("11f", "Taking over", () => {
     "the successor wins even though all servers have just heard from a leader",
     { rules: [39, 46, 48] },
     () => {
-      for (const chapters of [["transfer"], ["transfer", "prevote"]] as const) {
-        startingAs(leaderOfCluster({ chapters, servers: 5 }), (n1, { n2, allServers, network }) => {
+      for (const switchedOn of [["transfer"], ["transfer", "prevote"]] as const) {
+        startingAs(leaderOfCluster({ chapters: switchedOn, servers: 5 }), (n1, { n2, allServers, network }) => {
           n1.handle(proposal)
           network.lose({ to: ["n2"] })
           n1.handle(transferLeadershipTo("n2"))
@@ -127,7 +131,7 @@ group("11f", "Taking over", () => {
 
     startingAs(start, (n1) => {
       n1.handle(transferLeadershipTo("n2"))
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
 
       n1.handle(electionTimeout)
       n1.assertDeclined()
@@ -142,7 +146,7 @@ group("11f", "Taking over", () => {
   test("11f.55", "even with check-quorum, a leader keeps leading if a majority replies", { rules: [49] }, () => {
     startingAs(leaderOfCluster({ chapters: ["transfer", "prevote"], servers: 3 }), (n1) => {
       n1.handle(transferLeadershipTo("n2"))
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
 
       n1.handle(electionTimeout)
       n1.assertDeclined()
@@ -171,14 +175,10 @@ group("11f", "Taking over", () => {
     "after a transfer has ended, another can start, and its successor receives TimeoutNow",
     { rules: [45, 46, 49] },
     () => {
-      const cases = [
-        { successor: "n2", to: ["n2"] },
-        { successor: "n3", to: ["n3"] },
-      ]
-      for (const { successor, to } of cases) {
+      for (const successor of ["n2", "n3"]) {
         startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
           n1.handle(transferLeadershipTo("n2"))
-          assertEventualTimeoutNow(n1, { to: ["n2"] })
+          assertEventualTimeoutNow(n1, { to: "n2" })
 
           n1.handle(electionTimeout)
           network.loseAll()
@@ -186,7 +186,7 @@ group("11f", "Taking over", () => {
 
           n1.handle(transferLeadershipTo(successor))
           n1.assertNotDeclined()
-          assertEventualTimeoutNow(n1, { to })
+          assertEventualTimeoutNow(n1, { to: successor })
           n1.assertRefusesProposals()
         })
       }
@@ -204,7 +204,7 @@ group("11f", "Taking over", () => {
         n1.handle(transferLeadershipTo("n2"))
         network.loseAll()
         n1.handle(electionTimeout)
-        assertEventualTimeoutNow(n1, { to: [] })
+        assertNoEventualTimeoutNow(n1)
       })
     },
   )
@@ -221,18 +221,18 @@ group("11f", "Taking over", () => {
       network.loseAll()
       n1.winElection()
       n1.assertAcceptsProposals()
-      assertEventualTimeoutNow(n1, { to: [] })
+      assertNoEventualTimeoutNow(n1)
     })
 
     startingAs(start, (n1, { network }) => {
       n1.handle(transferLeadershipTo("n2"))
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
 
       n1.handle(voteFrom("n3", { term: 2, voteGranted: false }))
       network.loseAll()
       n1.winElection()
       n1.assertAcceptsProposals()
-      assertEventualTimeoutNow(n1, { to: [] })
+      assertNoEventualTimeoutNow(n1)
     })
   })
 
@@ -248,7 +248,7 @@ group("11f", "Taking over", () => {
         network.settle()
         n1.handle(transferLeadershipTo("n2"))
         assertReads(n1, { served: [1] })
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
 
         n1.read({ now: 1010 })
         assertReads(n1, { waiting: [2] })
@@ -260,7 +260,7 @@ group("11f", "Taking over", () => {
 
       startingAs(start, (n1, { network }) => {
         n1.handle(transferLeadershipTo("n2"))
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
 
         network.loseAll()
         n1.learnOfNewerTerm()
@@ -272,7 +272,7 @@ group("11f", "Taking over", () => {
         network.settle()
         n1.handle(transferLeadershipTo("n2"))
         assertReads(n1, { served: [1] })
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
 
         n1.handle(electionTimeout)
         n1.read({ now: 1010 })
@@ -308,7 +308,7 @@ group("11f", "Taking over", () => {
         network.heal()
         n1.handle(heartbeatTimeout, { times: 4 })
         network.deliverAllExcept({ type: "TimeoutNow" })
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
         n2.assertLastIndex(2)
       })
     },
@@ -321,11 +321,11 @@ group("11f", "Taking over", () => {
       assertConfigurationsInLog(n1, { count: 2 })
 
       n1.handle(transferLeadershipTo("n2"))
-      n1.handle(successFrom("n2", { matchIndex: 3 }))
+      n1.handle(successFrom("n2", { matchIndex: 3 })) // the final configuration is entry 4
       n1.handle(heartbeatTimeout)
       n1.assertNotDeclined()
       n1.assertNotSent("TimeoutNow")
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
     })
   })
 

@@ -13,6 +13,7 @@ import { proposal, transferLeadershipTo } from "../support/inputs.ts"
 import {
   assertAllLogsAsLongAs,
   assertEventualTimeoutNow,
+  assertNoEventualTimeoutNow,
   assertNoTimeoutNowInFlight,
 } from "../support/prevote/assertions.ts"
 
@@ -34,7 +35,7 @@ group("11f", "Transfer", () => {
       startingAs(leaderOfCluster({ chapters, servers: 4, voters: ["n1", "n2", "n3"] }), (n1) => {
         n1.handle(transferLeadershipTo(successor))
         n1.assertDeclined()
-        assertEventualTimeoutNow(n1, { to: [] })
+        assertNoEventualTimeoutNow(n1)
         n1.assertAcceptsProposals()
       })
     }
@@ -50,7 +51,7 @@ group("11f", "Transfer", () => {
 
         n1.handle(transferLeadershipTo(successor))
         n1.assertDeclined()
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
       })
     }
   })
@@ -59,13 +60,13 @@ group("11f", "Transfer", () => {
     startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
       n1.handle(transferLeadershipTo("n2"))
       n1.assertNotDeclined()
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
     })
 
     startingAs(newLeader({ chapters }), (n1) => {
       n1.handle(successFrom("n2", { matchIndex: 0 }))
       n1.handle(transferLeadershipTo("n2"))
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
     })
   })
 
@@ -85,15 +86,15 @@ group("11f", "Transfer", () => {
         n1.handle(transferLeadershipTo("n2"))
         n1.assertNotSent("TimeoutNow")
 
+        // n2 gets entry 2, but still lacks entry 3. That n3 has the whole log must not count.
         network.loseAll()
-        n2.handle(
-          appendEntriesFrom("n1", { prevLogIndex: 1, prevLogTerm: 1, entries: entries({ firstIndex: 2, terms: [1] }) }),
-        )
+        const newEntries = entries({ firstIndex: 2, terms: [1] })
+        n2.handle(appendEntriesFrom("n1", { prevLogIndex: 1, prevLogTerm: 1, entries: newEntries }))
         n1.handle(successFrom("n3", { matchIndex: 3 }))
 
         network.deliverAllExcept({ type: "AppendEntries" })
         assertNoTimeoutNowInFlight(n1)
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
       })
     },
   )
@@ -104,7 +105,7 @@ group("11f", "Transfer", () => {
       network.loseAll()
       n1.handle(transferLeadershipTo("n2"))
       n1.assertNotSent("TimeoutNow")
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+      assertEventualTimeoutNow(n1, { to: "n2" })
       assertAllLogsAsLongAs(n1)
     })
   })
@@ -112,9 +113,9 @@ group("11f", "Transfer", () => {
   test("11f.46", "a successor receives TimeoutNow only once, regardless of its later replies", { rules: [46] }, () => {
     startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
       n1.handle(transferLeadershipTo("n2"))
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
-      assertEventualTimeoutNow(n1, { to: ["n2"] })
+
+      // Each call plays two more heartbeats with their replies, and counts every TimeoutNow so far.
+      for (let i = 0; i < 3; i++) assertEventualTimeoutNow(n1, { to: "n2" })
     })
   })
 
@@ -131,7 +132,7 @@ group("11f", "Transfer", () => {
         network.lose({ to: ["n2"] })
         n1.handle(transferLeadershipTo("n2"))
         n1.assertRefusesProposals()
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
         n1.assertRefusesProposals()
       })
     },
@@ -156,11 +157,11 @@ group("11f", "Transfer", () => {
       startingAs(start, (n1) => {
         n1.handle(transferLeadershipTo(successor))
         n1.assertDeclined()
-        assertEventualTimeoutNow(n1, { to: [] })
+        assertNoEventualTimeoutNow(n1)
 
         n1.handle(transferLeadershipTo("n2"))
         n1.assertNotDeclined()
-        assertEventualTimeoutNow(n1, { to: ["n2"] })
+        assertEventualTimeoutNow(n1, { to: "n2" })
       })
     }
 

@@ -2,8 +2,8 @@
  * Tests backpressure (chapter 7). A leader sends a full batch (65,536 characters or 500 entries) without
  * waiting for replies, until `maxInFlight` (1,048,576) characters are in flight to the follower.
  *
- * Most rows start with `log 1 2, replicating n2 n3`: n1 leads in term 6, its log ends at index 3, and entry 3 is in
- * flight to n2 and n3. So the first `propose` appends entry 4. `propose 70000` proposes an entry of 70,000 characters.
+ * A `busyLeader` has appended one entry after its `log`, which is in flight to the followers in `replicatingTo`. So
+ * with `logOf(1, 2)`, entry 3 is in flight, and the first proposal becomes entry 4.
  *
  * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
@@ -18,7 +18,8 @@ import { clusterWithLeader, savedStateWith } from "../support/clusters/initial-s
 import { runFullSchedule } from "../support/clusters/schedule.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { busyLeader, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
-import { assertCharactersSent, assertLastIndexSent, assertMessagesWithEntries } from "../support/flow/assertions.ts"
+import type { TestServer } from "../support/driver/test-server.ts"
+import { assertCharactersSent, assertLastIndexSent, assertNoEntriesSent } from "../support/flow/assertions.ts"
 import { commandOfLength, proposalOfLength, sizeOf, sizeTo } from "../support/flow/sizes.ts"
 import { changeMembershipTo, proposal, snapshotResponseFrom } from "../support/inputs.ts"
 import { assertConfigurationsInLog } from "../support/membership/configuration-entries.ts"
@@ -40,28 +41,20 @@ group("11g", "Backpressure and message sizes", () => {
 
         n1.handle(heartbeatTimeout, { times: 100 })
         n1.assertAppendEntriesCount({ to: "n2", atLeast: 100 })
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n2" })
       })
 
-      startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
-        n1.handle(proposalOfLength(70_000))
-        n1.handle(proposalOfLength(30_000))
-        n1.ignoreResults()
+      for (const input of [proposalOfLength(30_000), refusalFrom("n2")]) {
+        startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
+          n1.handle(proposalOfLength(70_000))
+          n1.handle(input)
+          n1.ignoreResults()
 
-        n1.handle(heartbeatTimeout, { times: 20 })
-        n1.assertAppendEntriesCount({ to: "n2", atLeast: 20 })
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
-      })
-
-      startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
-        n1.handle(proposalOfLength(70_000))
-        n1.handle(refusalFrom("n2"))
-        n1.ignoreResults()
-
-        n1.handle(heartbeatTimeout, { times: 20 })
-        n1.assertAppendEntriesCount({ to: "n2", atLeast: 20 })
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
-      })
+          n1.handle(heartbeatTimeout, { times: 20 })
+          n1.assertAppendEntriesCount({ to: "n2", atLeast: 20 })
+          assertNoEntriesSent(n1, { to: "n2" })
+        })
+      }
     },
   )
 
@@ -95,11 +88,8 @@ group("11g", "Backpressure and message sizes", () => {
 
   test("11g.21", "a message fits in a frame, whichever event makes the leader send it", { rules: [54] }, () => {
     const commands = Array.from({ length: 5 }, () => commandOfLength(900_000))
-    const cluster = newLeader({
-      chapters: ["flow", "snapshots"],
-      log: compacted({ index: 5, term: 2 }),
-      servers: 5,
-    }).build()
+    const start = newLeader({ chapters: ["flow", "snapshots"], log: compacted({ index: 5, term: 2 }), servers: 5 })
+    const cluster = start.build()
     for (const id of ["n2", "n3"]) cluster.handle("n1", successFrom(id, { matchIndex: "last" }))
     cluster.handle("n1", refusalFrom("n4"))
     cluster.heartbeat("n1")
@@ -120,6 +110,8 @@ group("11g", "Backpressure and message sizes", () => {
   })
 
   test("11g.33", "once maxInFlight characters are in flight, no more are sent", { rules: [55] }, () => {
+    // A leader may stop a batch earlier or later, so the bounds are maxInFlight with a margin of a batch and an entry:
+    // 1,048,576 ± (65,536 + 100,000).
     startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
       n1.handle(proposalOfLength(100_000), { times: 20 })
       assertCharactersSent(n1, { to: "n2", atMost: 1_214_112 })
@@ -128,6 +120,8 @@ group("11g", "Backpressure and message sizes", () => {
   })
 
   test("11g.34", "many small entries are also limited by maxInFlight", { rules: [55] }, () => {
+    // A leader may stop a batch earlier or later, so the bounds are maxInFlight with a margin of two batches:
+    // 1,048,576 ± 2 × 65,536.
     const start = busyLeader({ chapters, log: logOf(1, 2), voters: ["n1", "n2", "n3"], replicatingTo: ["n2", "n3"] })
     startingAs(start, (n1) => {
       n1.handle(proposalOfLength(2000), { times: 700 })
@@ -147,11 +141,11 @@ group("11g", "Backpressure and message sizes", () => {
 
         n1.handle(heartbeatTimeout)
         n1.assertAppendEntriesCount({ to: "n2", atLeast: 1 })
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n2" })
 
         n1.handle(heartbeatTimeout, { times: 2 })
         n1.assertAppendEntriesCount({ to: "n2", atLeast: 2 })
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n2" })
       })
     },
   )
@@ -166,7 +160,7 @@ group("11g", "Backpressure and message sizes", () => {
 
       n1.handle(proposalOfLength(100_000))
       assertLastIndexSent(n1, { to: "n3", exactly: 24 })
-      assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+      assertNoEntriesSent(n1, { to: "n2" })
 
       n1.handle(proposal)
       n1.handle(heartbeatTimeout)
@@ -223,45 +217,35 @@ group("11g", "Backpressure and message sizes", () => {
     "pipelining works in a compacted log, even if entries in flight were removed",
     { rules: [54, 55] },
     () => {
-      // The bounds on `charactersSent` are those of 11g.33. The lower one also allows for the 70,000 characters that are in
-      // flight but compacted, which a leader may count, and is rounded down.
-      const start = busyLeader({
-        chapters: ["flow", "snapshots"],
-        log: compacted({ index: 5, term: 2 }, 3, 4),
-        replicatingTo: ["n2", "n3"],
-        currentTerm: 6,
-      })
-      startingAs(start, (n1) => {
+      const log = compacted({ index: 5, term: 2 }, 3, 4)
+      const options = { chapters: ["flow", "snapshots"], log, currentTerm: 6, replicatingTo: ["n2", "n3"] } as const
+      const compactEntriesInFlightToN2 = (n1: TestServer) => {
         n1.handle(proposalOfLength(70_000))
         n1.handle(successFrom("n3", { matchIndex: "last" }))
         n1.compact({ upTo: 9 })
+      }
+
+      startingAs(busyLeader(options), (n1) => {
+        compactEntriesInFlightToN2(n1)
         n1.assertState({ log: compacted({ index: 9, term: 6 }) })
 
         n1.handle(proposalOfLength(70_000), { times: 3 })
         assertLastIndexSent(n1, { to: "n3", exactly: 12 })
       })
 
-      const secondStart = busyLeader({
-        chapters: ["flow", "snapshots"],
-        log: compacted({ index: 5, term: 2 }, 3, 4),
-        voters: ["n1", "n2", "n3"],
-        replicatingTo: ["n2", "n3"],
-      })
-      startingAs(secondStart, (n1) => {
-        n1.handle(proposalOfLength(70_000))
-        n1.handle(successFrom("n3", { matchIndex: "last" }))
-        n1.compact({ upTo: 9 })
+      startingAs(busyLeader({ ...options, voters: ["n1", "n2", "n3"] }), (n1) => {
+        compactEntriesInFlightToN2(n1)
         n1.ignoreResults()
 
+        // The bounds are those of 11g.33. The lower one also allows for the 70,000 characters that are in flight but
+        // compacted, which a leader may count, and is rounded down.
         n1.handle(proposalOfLength(100_000), { times: 16 })
         assertCharactersSent(n1, { to: "n2", atMost: 1_214_112 })
         assertCharactersSent(n1, { to: "n2", atLeast: 800_000 })
       })
 
-      startingAs(start, (n1) => {
-        n1.handle(proposalOfLength(70_000))
-        n1.handle(successFrom("n3", { matchIndex: "last" }))
-        n1.compact({ upTo: 9 })
+      startingAs(busyLeader(options), (n1) => {
+        compactEntriesInFlightToN2(n1)
         n1.assertState({ log: compacted({ index: 9, term: 6 }) })
 
         n1.handle(proposalOfLength(70_000), { times: 3 })
@@ -307,8 +291,8 @@ group("11g", "Backpressure and message sizes", () => {
     { rules: [54, 55] },
     () => {
       // Each case proposes `count` entries of `length` characters. From `least` to `most` characters must be sent: all
-      // full batches in the first two cases, and in the third about maxInFlight, plus at most one message of the greatest
-      // length.
+      // full batches in the first two cases, and in the third about maxInFlight, plus at most one message of the
+      // greatest length.
       const cases = [
         { count: 1_600, length: 30, least: 33_000, most: 48_100 },
         { count: 6, length: 70_000, least: 420_000, most: 420_100 },
@@ -372,7 +356,6 @@ group("11g", "Backpressure and message sizes", () => {
   )
 
   test("11g.43", "a server that is not yet a voter is treated like any other follower", { rules: [54, 55] }, () => {
-    // 1,004,112 is the upper bound of 11g.33, less the 3 × 70,000 characters that are already in flight to n4.
     for (const voters of [["n1", "n2", "n3"], ["n1"]]) {
       startingAs(leaderOfCluster({ chapters: ["flow", "membership"], servers: 5, voters }), (n1, { n4, network }) => {
         network.partition("n5")
@@ -384,6 +367,7 @@ group("11g", "Backpressure and message sizes", () => {
         n1.handle(proposalOfLength(70_000), { times: 3 })
         assertLastIndexSent(n1, { to: "n4", exactly: 5 })
 
+        // 1,004,112 is the upper bound of 11g.33, less the 3 × 70,000 characters that are already in flight to n4.
         n1.handle(proposalOfLength(100_000), { times: 20 })
         n1.handle(heartbeatTimeout, { times: 3 })
         assertCharactersSent(n1, { to: "n4", atMost: 1_004_112 })

@@ -12,11 +12,7 @@ import { commandOfLength } from "../support/flow/sizes.ts"
 
 const chapters = ["flow"] as const
 
-const lastIndexIn = ({ prevLogIndex, entries }: AppendEntries): Index => prevLogIndex + entries.length
-
-const copies = (count: number, command: string): readonly string[] => Array.from({ length: count }, () => command)
-
-/** After `log 1 2, replicating n2`, n1 leads in this term, and its log ends at this index. */
+/** A `busyLeader` that starts with two entries leads in this term, and its log ends at this index. */
 const leadersTerm = 6
 const initialEnd = 3
 
@@ -29,12 +25,13 @@ group("11g", "Backpressure and message sizes", () => {
       // Each list of commands is just over a message's limit of 4,194,304 characters: 5 × 839,000 = 4,195,000, and
       // 900,000 + 6 × 549,200 = 4,195,200, since JSON needs six characters for a control character.
       for (const commands of [copies(5, "x".repeat(839_000)), ["x".repeat(900_000), "\u0001".repeat(549_200)]]) {
-        const cluster = busyLeader({
+        const start = busyLeader({
           chapters,
           log: logOf(1, 2),
           voters: ["n1", "n2", "n3"],
           replicatingTo: ["n2", "n3"],
-        }).build()
+        })
+        const cluster = start.build()
         for (const id of ["n2", "n3"]) cluster.handle("n1", successFrom(id, { matchIndex: "last" }))
         const effects = [...cluster.handle("n1", { type: "proposeAll", commands })]
         const end = lastIndex(cluster.node("n1").log)
@@ -70,12 +67,8 @@ group("11g", "Backpressure and message sizes", () => {
     "if the entries for one follower do not fit in one message, the others are not sent anything twice",
     { rules: [54] },
     () => {
-      const cluster = busyLeader({
-        chapters,
-        log: logOf(1, 2),
-        voters: ["n1", "n2", "n3"],
-        replicatingTo: ["n2", "n3"],
-      }).build()
+      const start = busyLeader({ chapters, log: logOf(1, 2), voters: ["n1", "n2", "n3"], replicatingTo: ["n2", "n3"] })
+      const cluster = start.build()
       cluster.handle("n1", successFrom("n2", { matchIndex: "last" }))
       const effects = cluster.handle("n1", { type: "proposeAll", commands: copies(5, "x".repeat(839_000)) })
       const later = cluster.handle(
@@ -106,3 +99,11 @@ group("11g", "Backpressure and message sizes", () => {
     })
   })
 })
+
+function lastIndexIn({ prevLogIndex, entries }: AppendEntries): Index {
+  return prevLogIndex + entries.length
+}
+
+function copies(count: number, command: string): readonly string[] {
+  return Array.from({ length: count }, () => command)
+}

@@ -11,7 +11,7 @@ import { appendEntriesFrom, heartbeatTimeout, refusalFrom, successFrom } from ".
 import { compacted, entries, logOf } from "../../support/raft/build.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { busyLeader, follower, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
-import { assertLastIndexSent, assertMessagesWithEntries } from "../support/flow/assertions.ts"
+import { assertLastIndexSent, assertMessagesWithEntries, assertNoEntriesSent } from "../support/flow/assertions.ts"
 import { proposalOfLength } from "../support/flow/sizes.ts"
 import { changeMembershipTo, proposal } from "../support/inputs.ts"
 
@@ -53,7 +53,7 @@ group("11g", "The probe and replicate states", () => {
       n1.handle(refusalFrom("n2"))
       n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 3, prevLogTerm: 2 })
       n1.assertAppendEntriesCount({ to: "n2", exactly: 1 })
-      assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+      assertNoEntriesSent(n1, { to: "n2" })
 
       n1.handle(refusalFrom("n2"))
       n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 2, prevLogTerm: 2 })
@@ -163,7 +163,7 @@ group("11g", "The probe and replicate states", () => {
         n1.handle(successFrom("n2", { matchIndex: 0 }))
         n1.handle(proposal)
         assertLastIndexSent(n1, { to: "n2", exactly: 1 })
-        assertMessagesWithEntries(n1, { to: "n3", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n3" })
       })
     },
   )
@@ -173,6 +173,7 @@ group("11g", "The probe and replicate states", () => {
     "after a follower has acknowledged everything, it is sent the entries that have waited, in one message",
     { rules: [54] },
     () => {
+      // A busy leader has appended one more entry, so entry 3 is in flight to n2.
       const start = busyLeader({ chapters, log: logOf(1, 2), voters: ["n1", "n2", "n3"], replicatingTo: ["n2", "n3"] })
       startingAs(start, (n1) => {
         n1.handle(proposal, { times: 99 })
@@ -190,6 +191,7 @@ group("11g", "The probe and replicate states", () => {
     "a heartbeat starts after the entries in flight, so a follower that has missed them refuses it",
     { rules: [50, 51, 53, 54] },
     () => {
+      // A busy leader has appended one more entry, so entry 3 is in flight to n2.
       startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2"] }), (n1) => {
         n1.handle(heartbeatTimeout)
         n1.assertEveryPrevLogIndex({ to: "n2", exactly: 3 })
@@ -203,7 +205,7 @@ group("11g", "The probe and replicate states", () => {
 
         n1.handle(refusalFrom("n2"))
         n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 2 })
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n2" })
 
         n1.handle(successFrom("n2", { matchIndex: 2 }))
         assertLastIndexSent(n1, { to: "n2", exactly: 3 })
@@ -216,6 +218,7 @@ group("11g", "The probe and replicate states", () => {
     "messages tell the followers what is committed, and only a leader sends entries",
     { rules: [50, 54] },
     () => {
+      // A busy leader has appended one more entry, so entry 3 is in flight to n2.
       startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
         n1.handle(successFrom("n2", { matchIndex: 3 }))
         n1.assertState({ commitIndex: 3 })
@@ -231,14 +234,8 @@ group("11g", "The probe and replicate states", () => {
         n1.handle(successFrom("n2", { matchIndex: 2 }))
         n1.ignoreResults()
 
-        n1.handle(
-          appendEntriesFrom("n3", {
-            term: 7,
-            prevLogIndex: 2,
-            prevLogTerm: 2,
-            entries: entries({ firstIndex: 3, terms: [7] }),
-          }),
-        )
+        const newEntries = entries({ firstIndex: 3, terms: [7] })
+        n1.handle(appendEntriesFrom("n3", { term: 7, prevLogIndex: 2, prevLogTerm: 2, entries: newEntries }))
         n1.assertNotSent("AppendEntries")
       })
     },
@@ -277,6 +274,7 @@ group("11g", "The probe and replicate states", () => {
     "a refusal of what has been acknowledged since leaves the follower in the replicate state",
     { rules: [52, 54] },
     () => {
+      // A busy leader has appended one more entry, so entry 3 is in flight to n2.
       for (const refusedIndex of [2, 1]) {
         startingAs(busyLeader({ chapters, log: logOf(1, 2), replicatingTo: ["n2", "n3"] }), (n1) => {
           n1.handle(refusalFrom("n2", { refusedIndex }))
@@ -294,10 +292,11 @@ group("11g", "The probe and replicate states", () => {
     "only a success for the current probe puts a follower in the replicate state",
     { rules: [53, 54] },
     () => {
+      // The first probe has the prevLogIndex 3.
       startingAs(newLeader({ chapters, log: logOf(1, 2, 2) }), (n1) => {
         n1.handle(proposalOfLength(70_000))
         n1.handle(successFrom("n2", { matchIndex: 2 }))
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n2" })
 
         n1.handle(successFrom("n2", { matchIndex: 3 }))
         assertLastIndexSent(n1, { to: "n2", exactly: 4 })
@@ -309,11 +308,11 @@ group("11g", "The probe and replicate states", () => {
         n1.handle(successFrom("n2", { matchIndex: 5 }))
         n1.handle(successFrom("n2", { matchIndex: 6 }))
         n1.handle(proposalOfLength(70_000))
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n2" })
 
         n1.handle(successFrom("n2", { matchIndex: 7 }))
         n1.handle(heartbeatTimeout)
-        assertMessagesWithEntries(n1, { to: "n2", exactly: 0 })
+        assertNoEntriesSent(n1, { to: "n2" })
 
         n1.handle(successFrom("n2", { matchIndex: 7 }))
         assertLastIndexSent(n1, { to: "n2", exactly: 8 })

@@ -9,9 +9,6 @@ import { servers } from "../../support/raft/build.ts"
 import { termAt } from "../../support/reference.ts"
 import { estimateSize, SlowLinks, unreliableReplies } from "../support/clusters/slow-links.ts"
 
-const commands = ({ count, length = 20_000 }: { count: number; length?: number }): readonly string[] =>
-  Array<string>(count).fill("x".repeat(length))
-
 const absence = "n3 misses some entries, and 100 heartbeats queue up for it; then it returns"
 const rules = [50, 51, 52, 53, 54, 55]
 
@@ -118,4 +115,8 @@ function withAbsentN3(chapters: readonly Chapter[], missed = commands({ count: 6
   cluster.hold("n3")
   cluster.run(5_000)
   return cluster
+}
+
+function commands({ count, length = 20_000 }: { count: number; length?: number }): readonly string[] {
+  return Array<string>(count).fill("x".repeat(length))
 }

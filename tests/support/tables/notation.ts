@@ -84,12 +84,11 @@ function indexesOf(words: Words): Readonly<Record<ServerId, Index>> {
 /** Parses an event for the given server, such as `AppendEntries, from n3, prevLog 2/1, entries 5`. */
 export function eventOf(text: string, receiver: RaftNode): RaftEvent {
   const [head = { name: "", values: [] }, ...details] = phrasesOf(text)
-  const read =
-    lookUp<(text: EventText) => RaftEvent>(events, head.name) ?? unreadable(head.name, Object.keys(events).join(", "))
+  const read = lookUp(events, head.name) ?? unreadable(head.name, Object.keys(events).join(", "))
   return readWords(head, (words) => readDetails(details, (detail) => read({ words, detail, receiver })))
 }
 
-export interface EventText {
+interface EventText {
   /** The words after the event's name: `4` in `success 4, from n3`. */
   readonly words: Words
   /** Reads one of the phrases after that, such as `from n3`. */
@@ -98,7 +97,7 @@ export interface EventText {
 }
 
 /** A parser for each event, by its first word. */
-export const events = {
+const events: Readonly<Record<string, (text: EventText) => RaftEvent>> = {
   propose: ({ receiver }) => build.proposalFor(receiver),
   heartbeatTimeout: () => ({ type: "heartbeatTimeout" }),
   electionTimeout: () => ({ type: "electionTimeout" }),
@@ -122,9 +121,9 @@ export const events = {
     return { type: "RequestVote", ...envelopeOf(text), lastLogIndex, lastLogTerm }
   },
   voteGranted: (text) => ({ type: "RequestVoteResponse", ...envelopeOf(text), voteGranted: text.words.takeBoolean() }),
-} satisfies Record<string, (text: EventText) => RaftEvent>
+}
 
-export function envelopeOf({ detail, receiver }: EventText) {
+function envelopeOf({ detail, receiver }: EventText) {
   return {
     from: detail("from", (words) => words.take(serverId)) ?? "n2",
     to: receiver.id,

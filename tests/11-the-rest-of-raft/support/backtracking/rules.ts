@@ -1,6 +1,6 @@
 /**
- * Checks single steps against the rules of chapter 2 (fast backtracking). Every scenario, random schedule and random walk
- * that includes the chapter calls `checkBacktracking` after each step.
+ * Checks single steps against the rules of chapter 2 (fast backtracking). Every scenario, random schedule and random
+ * walk that includes the chapter calls `checkBacktracking` after each step.
  */
 import type { AppendEntries, Conflict, Index, Log, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
 import { sentOfType } from "../../../support/raft/build.ts"

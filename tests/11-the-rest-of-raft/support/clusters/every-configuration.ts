@@ -23,7 +23,7 @@ export interface ScenarioFacts {
 }
 
 /** A kind of configuration, such as a joint one in which n1 is leaving. */
-export interface ConfigurationKind {
+interface ConfigurationKind {
   readonly name: string
   /** Returns the configuration to use in a scenario that would otherwise have the voters `all`. */
   readonly of: (all: readonly ServerId[]) => Configuration

@@ -17,6 +17,8 @@
  *
  * - `starts.ts` has the states in which n1 can start. A follower is in term 5, a new leader in term 6, and the leader
  *   of a running cluster in term 1.
+ * - `logOf(1, 1, 2)` lists the terms of a log's entries. `compacted({ index: 4, term: 2 }, 3)` is a log whose snapshot
+ *   ends with that entry, and which has one more entry, from term 3.
  * - `tests/support/inputs.ts` and `../inputs.ts` build the inputs. A message has its receiver's current term, unless it
  *   names one.
  * - `test-server.ts` and `test-network.ts` have the general actions and assertions. Those of one chapter are functions
@@ -37,7 +39,8 @@ import { TestServer } from "./test-server.ts"
 
 /**
  * Brings n1 into a starting state, and plays the steps. Then does so again in each other kind of configuration, such as
- * a joint one, that cannot change their outcome: see `every-configuration.ts`.
+ * a joint one, that cannot change their outcome: see `../clusters/every-configuration.ts`. A test that names its
+ * `voters` runs only once.
  */
 export function startingAs(start: Start, steps: (n1: TestServer, others: Others) => void): void {
   requireUsage(typeof start?.build === "function", "startingAs(follower({ chapters }), (n1) => …), or another start")

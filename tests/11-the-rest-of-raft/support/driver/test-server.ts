@@ -216,7 +216,7 @@ export class TestServer {
     this.check((subject) => effectListClaim(basicOutcomeOf(subject), "refused", [expected.leader]))
   }
 
-  /** It has declined the operator's last request, which is a membership change or a transfer. */
+  /** It has had exactly one `declined` effect, for the kind of request that the operator has made last. */
   assertDeclined(...more: readonly never[]): void {
     requireNoMore(more)
     this.check(declines(true))

@@ -1,4 +1,6 @@
-/** Refuses slips in a test's arguments. The types say the same, but no compiler checks an instructor's private tests. */
+/**
+ * Refuses slips in a test's arguments. The types say the same, but no compiler checks an instructor's private tests.
+ */
 import { requireUsage, failOnSlip, show } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Chapter, FullEvent, FullMessage } from "../../../../projects/11-the-rest-of-raft/contract.ts"

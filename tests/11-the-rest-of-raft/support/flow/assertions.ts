@@ -1,5 +1,6 @@
 /** The assertions of chapter 7. They are about the AppendEntries that the recent inputs have made a leader send. */
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
+import { requireOnlyFields } from "../../../support/inputs.ts"
 import { appendsTo, boundClaim, type Bound } from "../driver/claims.ts"
 import type { TestServer } from "../driver/test-server.ts"
 import { sizeOf } from "./sizes.ts"
@@ -19,6 +20,12 @@ export function assertMessagesWithEntries(leader: TestServer, { to, ...bound }: 
     const { length } = appendsTo(subject, to).filter(({ entries }) => entries.length > 0)
     return boundClaim(`the number of messages with entries to ${to}`, [length], bound)
   })
+}
+
+/** That follower may have been sent heartbeats and probes, but no entries. */
+export function assertNoEntriesSent(leader: TestServer, options: { readonly to: ServerId }): void {
+  requireOnlyFields(options, ["to"])
+  assertMessagesWithEntries(leader, { to: options.to, exactly: 0 })
 }
 
 /** Checks the length, as JSON, of all entries sent to that follower. */

@@ -1,6 +1,6 @@
 /**
- * Checks single steps against the rules of chapter 4 (membership changes). Every scenario, random schedule and random walk
- * that includes the chapter calls `checkMembership` after each step.
+ * Checks single steps against the rules of chapter 4 (membership changes). Every scenario, random schedule and random
+ * walk that includes the chapter calls `checkMembership` after each step.
  */
 import type { Index, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Configuration, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"

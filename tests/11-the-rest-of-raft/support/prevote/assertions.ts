@@ -1,5 +1,5 @@
 /** The assertions of chapter 6. Some give the server further inputs, to find out how it would react. */
-import { requireUsage, isEqual } from "#suite"
+import { isEqual } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { requireOnlyFields } from "../../../support/inputs.ts"
@@ -8,6 +8,7 @@ import { lastIndex } from "../../../support/reference.ts"
 import { claimInWords, type ClaimBuilder } from "../driver/claims.ts"
 import type { ClaimSubject } from "../driver/recent-events.ts"
 import { assertionOf, type TestServer } from "../driver/test-server.ts"
+import { requireServerId } from "../driver/usage.ts"
 
 export const assertElectionStarted = assertionOf(campaigns(true))
 export const assertNoElectionStarted = assertionOf(campaigns(false))
@@ -59,22 +60,16 @@ export const assertGrantsVotes = assertionOf(({ cluster, id, state: { currentTer
 
 /**
  * Plays two more heartbeats, and delivers everything but TimeoutNow. Then exactly one TimeoutNow must be in flight to
- * each of these servers, and none to any other.
+ * that server, and none to any other.
  */
-export function assertEventualTimeoutNow(leader: TestServer, expected: { readonly to: readonly ServerId[] }): void {
+export function assertEventualTimeoutNow(leader: TestServer, expected: { readonly to: ServerId }): void {
   requireOnlyFields(expected, ["to"])
-  requireUsage(Array.isArray(expected.to), 'a list of receivers, as in { to: ["n2"] }')
-
-  leader.check(({ cluster, id }) => {
-    for (let round = 0; round < 2; round++) {
-      cluster.heartbeat(id)
-      cluster.deliverWhere(({ type }) => type !== "TimeoutNow")
-    }
-
-    const receivers = cluster.inFlight.filter(({ type }) => type === "TimeoutNow").map(({ to }) => to)
-    return { label: "servers that receive TimeoutNow", got: receivers, expected: expected.to }
-  })
+  requireServerId(expected.to)
+  leader.check(eventuallyTells([expected.to]))
 }
+
+/** Like `assertEventualTimeoutNow`, but none may be in flight afterwards. */
+export const assertNoEventualTimeoutNow = assertionOf(eventuallyTells([]))
 
 export const assertNoTimeoutNowInFlight = assertionOf(({ cluster }) => ({
   label: "TimeoutNow",
@@ -86,6 +81,18 @@ export const assertAllLogsAsLongAs = assertionOf(({ cluster, state }) => {
   const ends = cluster.nodes.map(({ log }) => lastIndex(log))
   return { label: "the ends of all logs", got: ends, expected: ends.map(() => lastIndex(state.log)) }
 })
+
+function eventuallyTells(expected: readonly ServerId[]): ClaimBuilder {
+  return ({ cluster, id }) => {
+    for (let round = 0; round < 2; round++) {
+      cluster.heartbeat(id)
+      cluster.deliverWhere(({ type }) => type !== "TimeoutNow")
+    }
+
+    const receivers = cluster.inFlight.filter(({ type }) => type === "TimeoutNow").map(({ to }) => to)
+    return { label: "servers that receive TimeoutNow", got: receivers, expected }
+  }
+}
 
 /** Claims that the server has started an election, or that it has not. */
 function campaigns(expected: boolean): ClaimBuilder {

@@ -138,8 +138,9 @@ export class RandomWalk {
     // A timeout that leaves the term as it was has started a pre-vote, not an election.
     const isInPreVote = this.#history.at(-1)?.before.currentTerm === currentTerm
     if (isInPreVote) {
-      for (const id of peers)
+      for (const id of peers) {
         if (this.node.currentTerm === currentTerm) this.handle(preVoteResponseFrom(id, { voteGranted: true }))
+      }
     }
     for (const id of peers) if (this.node.role === "candidate") this.handle(voteFrom(id, { voteGranted: true }))
   }
