@@ -62,27 +62,6 @@ const tables = [
     correct: 'SET k v | GET k = "v"',
     slips: ["INCR n 99 | PING = PONG", "INCR n =99 | PING = PONG", "INCR n = 1 = 99", "PING = PONG | INCR n"],
   },
-  {
-    project: 11,
-    imports:
-      'import { rowsWith } from "#tests/11-the-rest-of-raft/support/rows/rows.ts"; const rows = rowsWith(["reads"])',
-    correct: "leads 3 | read then settle | readsServed 1",
-    slips: [
-      "leads 3 | read then settle readsWaiting 1",
-      "leads 3 | read then settle heartbeat | leader",
-      "leads 3 | read | no Confrim",
-      "leads 3 | read | n2 no PreVote",
-      "leads 3 | heartbeat | no AppendEntries",
-      "leads 3 | read | readsWaiting 7",
-      "leads 3 | read | readsServed",
-      "leads 3 | read | Confirm to n2 n3 follower",
-      "leads 3 | read | messages n2 > 0",
-      "leads 3 | lose Confrim | leader",
-      "leads 3 | ConfirmResponse, rond 3 | leader",
-      "leads 3, currentTerm 9 | read | leader",
-      "leader | read | follower",
-    ],
-  },
 ]
 
 test.for(tables)(
@@ -92,10 +71,93 @@ test.for(tables)(
     const lines = [imports, "rows(`", ...slips.flatMap(linesOfTest), "`)"]
     const failures = await failuresOf(project, lines)
 
-    for (const [i, slip] of slips.entries())
+    for (const [i, slip] of slips.entries()) {
       expect.soft(failures[i], slip).toMatchObject(slipAt(lines.indexOf(slip) + 1))
+    }
   },
 )
+
+const support11 = "#tests/11-the-rest-of-raft/support"
+const asLeader = (steps: string, options = 'chapters: ["reads"], servers: 3') =>
+  `startingAs(leaderOfCluster({ ${options} }), (n1, { n2, n4, network }) => { ${steps} })`
+const stillLeads = 'n1.assertState({ role: "leader" })'
+
+const drivers = [
+  {
+    name: "assertServes",
+    project: 6,
+    imports: ['import { assertServes } from "#tests/06-consensus/support/service.ts"'],
+    correct: "assertServes({ waiting: [], effects: [], expectedAnswers: [], expectedWaiting: [] })",
+    slips: [
+      "assertServes({ waiting: [], effects: [], expectedAnswers: [] })",
+      'assertServes({ waiting: [], effects: [], proposl: "p", expectedAnswers: [], expectedWaiting: [] })',
+      'assertServes({ waiting: [], effects: [{ type: "aply" }], expectedAnswers: [], expectedWaiting: [] })',
+    ],
+  },
+  {
+    name: "the replica's driver",
+    project: 10,
+    imports: [
+      'import { request, successFrom } from "#tests/support/inputs.ts"',
+      'import { startLeader } from "#tests/10-the-system/support/replica/replicas.ts"',
+    ],
+    correct: 'const n1 = startLeader(); n1.handle(request("a", "INCR n")); n1.assertStillWaiting("a")',
+    slips: [
+      'const n1 = startLeader(); n1.handle(request("a", "INCR n")); n1.assertStillWaiting("b")',
+      'const n1 = startLeader(); n1.handle(request("a", "INCR n")); n1.assertMatchIndex({})',
+      "startLeader({ curentTerm: 2 })",
+      "startLeader().assertNoReplies()",
+      'startLeader().handle(successFrom("n2", { matchIdnex: 1 }))',
+      'startLeader().handle("heartbeatTimeout")',
+    ],
+  },
+  {
+    name: "project 11's driver",
+    project: 11,
+    imports: [
+      `import { startingAs } from "${support11}/driver/driver.ts"`,
+      `import { leaderOfCluster } from "${support11}/driver/starts.ts"`,
+      `import { confirmResponseFrom, proposal } from "${support11}/inputs.ts"`,
+      `import { assertReads } from "${support11}/reads/assertions.ts"`,
+    ],
+    correct: asLeader(`n1.read(); network.settle(); assertReads(n1, { served: [1] }); ${stillLeads}`),
+    slips: [
+      asLeader(stillLeads, 'chapters: ["raeds"], servers: 3'),
+      asLeader(stillLeads, 'chapters: ["reads"], servers: 3, currentTerm: 9'),
+      asLeader(`n1.read({ time: 5 }); ${stillLeads}`),
+      asLeader(`n1.handle(confirmResponseFrom("n2", { rond: 3 })); ${stillLeads}`),
+      asLeader(`n1.handle(proposal, proposal); ${stillLeads}`),
+      asLeader(`n1.heartbeatAndSettle(3); ${stillLeads}`),
+      asLeader(`network.lose({ type: "Confrim" }); ${stillLeads}`),
+      asLeader(`network.partition("n4"); ${stillLeads}`),
+      asLeader("n1.read()"),
+      asLeader("n1.assertUnchanged()"),
+      asLeader("n1.assertState({})"),
+      asLeader("n1.assertState({ snapshot: {} })"),
+      asLeader("n1.assertState({ comitIndex: 99 })"),
+      asLeader('n4.assertState({ role: "follower" })'),
+      asLeader('n1.read(); n1.assertNotSent("Confrim")'),
+      asLeader('n1.read(); n2.assertNotSent("PreVote")'),
+      asLeader("n1.read(); n1.assertNotDeclined(false)"),
+      asLeader('n1.read(); n1.assertSent("Confirm", { to: ["n2", "n3"], rond: 9 })'),
+      asLeader('n1.read(); n1.assertAppendEntriesCount({ to: "n2", atLeast: 0 })'),
+      asLeader("n1.read(); assertReads(n1, { waiting: [7] })"),
+      asLeader("n1.read(); assertReads(n1, { served: [] })"),
+      asLeader('n1.heartbeatAndSettle(); n1.assertNotSent("AppendEntries")'),
+    ],
+  },
+]
+
+test.for(drivers)("$name refuses a test that has a slip", async ({ project, imports, correct, slips }) => {
+  const header = ['import { test } from "#suite"', ...imports]
+  const tests = [correct, ...slips].map(
+    (body, i) => `test("${project}z.${i + 1}", "", { rules: [1] }, () => { ${body} })`,
+  )
+  const [failureOfCorrect, ...failures] = await failuresOf(project, [...header, ...tests])
+
+  expect(failureOfCorrect).toBeUndefined()
+  for (const [i, slip] of slips.entries()) expect.soft(failures[i], slip).toMatchObject(slipAt(header.length + i + 2))
+})
 
 const imports = [
   'import assert, { strictEqual } from "node:assert"',
