@@ -46,7 +46,7 @@ group("11c", "Catching up from a snapshot", () => {
     startingAs(leaderOfCluster({ chapters: ["snapshots", "membership"], servers: 4 }), (n1, { network }) => {
       network.partition("n4")
       n1.handle(changeMembershipTo(["n2", "n3", "n4"]))
-      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: "last" }))
+      n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: "last" }))
       n1.assertState({ role: "leader", oldVoters: [] })
 
       n1.compact()

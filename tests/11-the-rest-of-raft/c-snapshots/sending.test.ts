@@ -323,7 +323,7 @@ group("11c", "Sending a snapshot", () => {
 
       network.loseAll()
       n1.handle(electionTimeout)
-      for (const id of ["n2", "n3"]) n1.handle(voteFrom(id, { voteGranted: true }))
+      n1.handleFromEach(["n2", "n3"], (id) => voteFrom(id, { voteGranted: true }))
       n1.assertState({ currentTerm: 8, role: "leader" })
 
       n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })

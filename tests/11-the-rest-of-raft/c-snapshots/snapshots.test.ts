@@ -64,7 +64,7 @@ group("11c", "Snapshots", () => {
   test("11c.3", "after compaction, a leader's entry indexes continue where they left off", { rules: [11] }, () => {
     startingAs(newLeader({ chapters, log: logOf(1, 1, 2), currentTerm: 6 }), (n1) => {
       n1.handle(proposal)
-      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 4 }))
+      n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: 4 }))
       n1.compact({ upTo: 4 })
       n1.assertState({ log: compacted({ index: 4, term: 6 }) })
 

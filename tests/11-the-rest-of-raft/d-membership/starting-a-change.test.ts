@@ -147,7 +147,7 @@ group("11d", "Starting a change", () => {
       n1.handle(proposal)
       assertConfigurationsInLog(n1, { count: 1 })
 
-      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 3 }))
+      n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: 3 }))
       assertConfigurationsInLog(n1, { count: 2 })
     })
   })

@@ -37,14 +37,14 @@ group("11d", "Two majorities", () => {
       for (const senders of tooFewVotes) {
         startingAs(changeFromN123ToN456, (n1) => {
           n1.timeOut()
-          for (const id of senders) n1.handle(voteFrom(id, { voteGranted: true }))
+          n1.handleFromEach(senders, (id) => voteFrom(id, { voteGranted: true }))
           n1.assertState({ role: "candidate" })
         })
       }
 
       startingAs(changeFromN123ToN456, (n1) => {
         n1.timeOut()
-        for (const id of ["n2", "n4", "n5"]) n1.handle(voteFrom(id, { voteGranted: true }))
+        n1.handleFromEach(["n2", "n4", "n5"], (id) => voteFrom(id, { voteGranted: true }))
         n1.assertState({ role: "leader" })
       })
     },
@@ -141,7 +141,7 @@ group("11d", "Two majorities", () => {
   test("11d.9", "a vote from a non-voting server does not count", { rules: [22] }, () => {
     startingAs(follower({ chapters }), (n1) => {
       n1.timeOut()
-      for (const id of ["n4", "n5"]) n1.handle(voteFrom(id, { voteGranted: true }))
+      n1.handleFromEach(["n4", "n5"], (id) => voteFrom(id, { voteGranted: true }))
       n1.assertState({ role: "candidate" })
 
       n1.handle(voteFrom("n2", { voteGranted: true }))

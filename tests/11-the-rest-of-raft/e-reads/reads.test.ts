@@ -99,7 +99,7 @@ group("11e", "Reads", () => {
   test("11e.6", "a confirmation from a non-voter does not count", { rules: [32] }, () => {
     startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1) => {
       n1.read()
-      for (const id of ["n4", "n5", "n9"]) n1.handle(confirmResponseFrom(id))
+      n1.handleFromEach(["n4", "n5", "n9"], (id) => confirmResponseFrom(id))
       assertReads(n1, { waiting: [1] })
 
       n1.handle(confirmResponseFrom("n3"))
@@ -122,7 +122,7 @@ group("11e", "Reads", () => {
     for (const { ofOneList, ofOtherList } of cases) {
       startingAs(start, (n1) => {
         n1.read()
-        for (const id of ofOneList) n1.handle(confirmResponseFrom(id))
+        n1.handleFromEach(ofOneList, (id) => confirmResponseFrom(id))
         assertReads(n1, { waiting: [1] })
 
         n1.handle(confirmResponseFrom(ofOtherList))
@@ -140,7 +140,7 @@ group("11e", "Reads", () => {
       startingAs(start, (n1, { network }) => {
         n1.handle(changeMembershipTo(["n1", "n4", "n5"]))
         n1.read()
-        for (const id of ["n4", "n5"]) n1.handle(confirmResponseFrom(id))
+        n1.handleFromEach(["n4", "n5"], (id) => confirmResponseFrom(id))
         assertReads(n1, { waiting: [1] })
 
         network.loseAll()
@@ -155,7 +155,7 @@ group("11e", "Reads", () => {
         }
         n1.assertState({ oldVoters: ["n1", "n2", "n3"] })
 
-        for (const id of ["n4", "n5"]) n1.handle(confirmResponseFrom(id, { round: nthRound(n1, 1) }))
+        n1.handleFromEach(["n4", "n5"], (id) => confirmResponseFrom(id, { round: nthRound(n1, 1) }))
         assertReads(n1, { waiting: [1] })
 
         n1.handle(confirmResponseFrom("n2", { round: nthRound(n1, 1) }))
@@ -172,7 +172,7 @@ group("11e", "Reads", () => {
 
       network.loseAll()
       n1.read()
-      for (const id of ["n2", "n3"]) n1.handle(confirmResponseFrom(id, { round: nthRound(n1, 1) }))
+      n1.handleFromEach(["n2", "n3"], (id) => confirmResponseFrom(id, { round: nthRound(n1, 1) }))
       assertReads(n1, { waiting: [2] })
 
       n1.handle(confirmResponseFrom("n3"))
@@ -191,7 +191,7 @@ group("11e", "Reads", () => {
 
         n1.heartbeatAndSettle()
         n1.read()
-        for (const id of ["n2", "n3"]) n1.handle(confirmResponseFrom(id, { term: 1 }))
+        n1.handleFromEach(["n2", "n3"], (id) => confirmResponseFrom(id, { term: 1 }))
         assertReads(n1, { waiting: [2] })
 
         n1.handle(confirmResponseFrom("n2"))

@@ -215,7 +215,7 @@ group("11e", "Reads that wait", () => {
 
         network.loseAll()
         n1.read()
-        for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: "last" }))
+        n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: "last" }))
 
         n1.handle(heartbeatTimeout)
         n1.assertState({ role: "follower" })

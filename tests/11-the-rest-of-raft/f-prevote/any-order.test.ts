@@ -8,6 +8,7 @@
 import { test, group } from "#suite"
 import type { Chapter } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { electionTimeout, heartbeatTimeout, successFrom, voteFrom } from "../../support/inputs.ts"
+import { lastIndex } from "../../support/reference.ts"
 import { savedStateWith } from "../support/clusters/initial-states.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { leaderOfCluster } from "../support/driver/starts.ts"
@@ -101,6 +102,10 @@ function compareWithModel(
  */
 function leaveDuringPreVote(): void {
   const walk = new RandomWalk(project.startNode("n1", savedStateWith()), stepWith(["prevote", "membership"]))
+  const acknowledgeLog = () => {
+    const fields = { term: walk.node.currentTerm, matchIndex: lastIndex(walk.node.log) }
+    for (const id of ["n2", "n3"]) walk.handle(successFrom(id, fields))
+  }
 
   try {
     walk.timeOut()
@@ -111,14 +116,14 @@ function leaveDuringPreVote(): void {
 
     const term = walk.node.currentTerm
     walk.handle({ type: "proposeAll", commands: ["x"] })
-    for (const id of ["n2", "n3"]) walk.handle(successFrom(id, { matchIndex: "last" }))
+    acknowledgeLog()
     walk.handle({ type: "changeMembership", voters: ["n2", "n3"] })
     for (let round = 0; round < maxRoundsToLeave && walk.node.role === "leader"; round++) {
       walk.handle(heartbeatTimeout)
-      for (const id of ["n2", "n3"]) walk.handle(successFrom(id, { matchIndex: "last" }))
+      acknowledgeLog()
     }
 
-    for (const id of ["n2", "n3"]) walk.handle(preVoteResponseFrom(id, { voteGranted: true }))
+    for (const id of ["n2", "n3"]) walk.handle(preVoteResponseFrom(id, { term, voteGranted: true }))
     walk.require(walk.node.currentTerm === term, "no election: n1 has left the cluster (rules 29 and 43)")
   } catch (failure) {
     walk.rethrow(failure)

@@ -2,7 +2,7 @@
  * Tests check-quorum (chapter 6): at each `electionTimeout`, a leader steps down unless a majority has replied since
  * the previous one. Most tests begin with such a timeout, so that the replies from their start no longer count.
  *
- * An assertion covers the inputs since the previous assertions.
+ * An assertion covers the inputs since the previous assertions, or since `ignoreResults()`.
  * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { group, forSeeds, test } from "#suite"
@@ -79,7 +79,7 @@ group("11f", "Check-quorum", () => {
       startingAs(leaderOfCluster({ chapters, servers: 5 }), (n1) => {
         n1.handle(electionTimeout)
         for (let i = 0; i < 3; i++) {
-          for (const id of ["n4", "n5"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+          n1.handleFromEach(["n4", "n5"], (id) => successFrom(id, { matchIndex: 0 }))
           n1.timeOut()
         }
         assertStillLeads(n1)
@@ -96,7 +96,7 @@ group("11f", "Check-quorum", () => {
 
     startingAs(start, (n1) => {
       n1.handle(electionTimeout)
-      for (const id of ["n2", "n3", "n4", "n5"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.handleFromEach(["n2", "n3", "n4", "n5"], (id) => successFrom(id, { matchIndex: 0 }))
       n1.timeOut()
       assertStillLeads(n1)
 
@@ -107,7 +107,7 @@ group("11f", "Check-quorum", () => {
 
     startingAs(start, (n1) => {
       n1.handle(electionTimeout)
-      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: 0 }))
       n1.timeOut()
       assertStillLeads(n1)
 
@@ -151,7 +151,7 @@ group("11f", "Check-quorum", () => {
   test("11f.32", "only replies from voters count", { rules: [44] }, () => {
     startingAs(leaderOfCluster({ chapters, servers: 5, voters: ["n1", "n2", "n3"] }), (n1) => {
       n1.handle(electionTimeout)
-      for (const id of ["n4", "n5"]) n1.handle(confirmResponseFrom(id))
+      n1.handleFromEach(["n4", "n5"], (id) => confirmResponseFrom(id))
       n1.handle(electionTimeout)
       assertSteppedDownInSameTerm(n1)
     })
@@ -162,18 +162,18 @@ group("11f", "Check-quorum", () => {
 
     startingAs(start, (n1) => {
       n1.handle(electionTimeout)
-      for (const id of ["n4", "n2"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.handleFromEach(["n4", "n2"], (id) => successFrom(id, { matchIndex: 0 }))
       n1.timeOut()
       assertStillLeads(n1)
 
-      for (const id of ["n4", "n5"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.handleFromEach(["n4", "n5"], (id) => successFrom(id, { matchIndex: 0 }))
       n1.timeOut()
       assertSteppedDownInSameTerm(n1)
     })
 
     startingAs(start, (n1) => {
       n1.handle(electionTimeout)
-      for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 0 }))
+      n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: 0 }))
       n1.timeOut()
       assertSteppedDownInSameTerm(n1)
     })
@@ -257,6 +257,7 @@ group("11f", "Check-quorum", () => {
         n1.handle(heartbeatTimeout)
         network.deliverAllExcept({ type: "InstallSnapshot" })
       }
+      n1.ignoreResults()
 
       network.loseAll()
       n1.timeOut({ times: 2 })
@@ -276,6 +277,7 @@ group("11f", "Check-quorum", () => {
         n1.handle(changeMembershipTo(["n2", "n3"]))
         deliverUntil(n1, { configurationsInLog: 2 })
         network.loseAll()
+        n1.ignoreResults()
 
         n1.handle(electionTimeout)
         n1.handle(confirmResponseFrom("n2"))

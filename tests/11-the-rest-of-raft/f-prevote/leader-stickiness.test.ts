@@ -199,6 +199,8 @@ group("11f", "Leader stickiness", () => {
     for (const message of messages) {
       startingAs(start, (n1) => {
         n1.handle(message)
+        n1.ignoreResults()
+
         n1.handle(minimumElectionTimeout)
         assertGrantsVotes(n1)
       })

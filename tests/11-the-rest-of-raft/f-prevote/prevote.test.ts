@@ -98,7 +98,7 @@ group("11f", "Pre-vote", () => {
     { rules: [41] },
     () => {
       startingAs(followerInPreVote({ chapters, servers: 5 }), (n1) => {
-        for (const id of ["n3", "n3", "n8", "n9"]) n1.handle(preVoteResponseFrom(id, { voteGranted: true }))
+        n1.handleFromEach(["n3", "n3", "n8", "n9"], (id) => preVoteResponseFrom(id, { voteGranted: true }))
         assertNoElectionStarted(n1)
 
         n1.handle(preVoteResponseFrom("n4", { voteGranted: false }))
@@ -132,7 +132,7 @@ group("11f", "Pre-vote", () => {
     ]
     for (const { ofOneList, ofOtherList } of cases) {
       startingAs(followerInPreVote({ chapters, voters: ["n1", "n4", "n5"], oldVoters: ["n1", "n2", "n3"] }), (n1) => {
-        for (const id of ofOneList) n1.handle(preVoteResponseFrom(id, { voteGranted: true }))
+        n1.handleFromEach(ofOneList, (id) => preVoteResponseFrom(id, { voteGranted: true }))
         assertNoElectionStarted(n1)
 
         n1.handle(preVoteResponseFrom(ofOtherList, { voteGranted: true }))
@@ -250,14 +250,14 @@ group("11f", "Pre-vote", () => {
     startingAs(followerInPreVote({ chapters, servers: 5, currentTerm: 5 }), (n1) => {
       n1.handle(preVoteResponseFrom("n2", { voteGranted: true }))
       n1.handle(requestVoteFrom("n3", { term: 8 }))
-      for (const id of ["n4", "n5"]) n1.handle(preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }))
+      n1.handleFromEach(["n4", "n5"], (id) => preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }))
       assertNoElectionStarted(n1)
 
       // The new pre-vote is for term 9, so only the last of these replies counts.
       n1.handle(electionTimeout)
-      for (const id of ["n2", "n3", "n4", "n5"]) {
-        n1.handle(preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }))
-      }
+      n1.handleFromEach(["n2", "n3", "n4", "n5"], (id) =>
+        preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }),
+      )
       n1.handle(preVoteResponseFrom("n4", { voteGranted: true }))
       assertNoElectionStarted(n1)
 
@@ -279,6 +279,8 @@ group("11f", "Pre-vote", () => {
       for (const message of messages) {
         startingAs(followerInPreVote({ chapters }), (n1) => {
           n1.handle(message)
+          n1.ignoreResults()
+
           n1.handle(preVoteResponseFrom("n3", { voteGranted: true }))
           assertNoElectionStarted(n1)
 
@@ -296,19 +298,19 @@ group("11f", "Pre-vote", () => {
     { rules: [43] },
     () => {
       startingAs(followerOfSilentLeader({ chapters }), (n1) => {
-        for (const id of ["n2", "n3"]) n1.handle(preVoteResponseFrom(id, { voteGranted: true }))
+        n1.handleFromEach(["n2", "n3"], (id) => preVoteResponseFrom(id, { voteGranted: true }))
         assertNoElectionStarted(n1)
       })
 
       startingAs(followerInPreVote({ chapters, servers: 5, currentTerm: 5 }), (n1) => {
-        for (const id of ["n2", "n3"]) n1.handle(preVoteResponseFrom(id, { voteGranted: true }))
+        n1.handleFromEach(["n2", "n3"], (id) => preVoteResponseFrom(id, { voteGranted: true }))
         assertElectionStarted(n1)
 
-        for (const id of ["n4", "n5"]) n1.handle(preVoteResponseFrom(id, { term: 5, voteGranted: true }))
-        for (const id of ["n4", "n5"]) n1.handle(preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }))
+        n1.handleFromEach(["n4", "n5"], (id) => preVoteResponseFrom(id, { term: 5, voteGranted: true }))
+        n1.handleFromEach(["n4", "n5"], (id) => preVoteResponseFrom(id, { voteGranted: true, proposedTerm: 6 }))
         n1.assertState({ currentTerm: 6 })
 
-        for (const id of ["n2", "n3", "n4"]) n1.handle(preVoteResponseFrom(id, { voteGranted: true }))
+        n1.handleFromEach(["n2", "n3", "n4"], (id) => preVoteResponseFrom(id, { voteGranted: true }))
         n1.assertState({ currentTerm: 6 })
       })
     },

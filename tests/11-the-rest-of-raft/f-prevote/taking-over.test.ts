@@ -101,7 +101,8 @@ group("11f", "Taking over", () => {
           n1.handle(transferLeadershipTo("n2"))
           n1.heartbeatAndSettle({ times: 2 })
           n2.heartbeatAndSettle()
-          for (const server of allServers) server.assertState({ currentTerm: 2, leader: "n2" })
+          for (const server of allServers) server.assertState({ currentTerm: 2 })
+          for (const server of allServers) server.assertState({ leader: "n2" })
           assertAllLogsAsLongAs(n1)
 
           n2.handle(proposal)

@@ -149,7 +149,7 @@ group("11g", "The probe and replicate states", () => {
     { rules: [53, 54] },
     () => {
       startingAs(newLeader({ chapters, log: logOf(1, 2) }), (n1) => {
-        for (const id of ["n2", "n3"]) n1.handle(successFrom(id, { matchIndex: 2 }))
+        n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: 2 }))
         n1.ignoreResults()
 
         n1.handle(proposal)

@@ -22,14 +22,17 @@ export class Scenario {
     this.#facts = { ...facts, anotherMayLead: false, mayBypassN2: false }
   }
 
-  handle(id: ServerId, input: ServerInput): void {
+  handle(id: ServerId, ...inputs: readonly ServerInput[]): void {
     this.requireRunning(id)
     this.#beforeInput()
 
-    const event = this.cluster.eventFor(id, input)
-    if ("namesVoters" in input && input.namesVoters) this.note({ namesVoters: true })
-    this.#noteFactsOf(id, event)
-    this.#recent.handle(id, event)
+    if (inputs.some((input) => "namesVoters" in input && input.namesVoters)) this.note({ namesVoters: true })
+
+    const events = inputs.map((input) => this.cluster.eventFor(id, input))
+    for (const event of events) {
+      this.#noteFactsOf(id, event)
+      this.#recent.handle(id, event)
+    }
   }
 
   /** Plays an action that counts as an input, but whose effects no assertion sees. */

@@ -70,6 +70,16 @@ export class TestServer {
     repeat(options, () => this.#scenario.handle(this.id, input))
   }
 
+  /** Several servers send at the same time, so the first message cannot affect the default values of the others. */
+  handleFromEach(senders: readonly ServerId[], messageFrom: (id: ServerId) => ServerInput): void {
+    const usage = 'handleFromEach(["n2", "n3"], (id) => refusalFrom(id))'
+    requireUsage(Array.isArray(senders) && senders.length > 0 && typeof messageFrom === "function", usage)
+
+    const inputs = senders.map((id) => messageFrom(id))
+    for (const input of inputs) requireInput(input)
+    this.#scenario.handle(this.id, ...inputs)
+  }
+
   /** Fires the minimum election timeout, and then the election timeout. */
   timeOut(options: Repetition = {}): void {
     this.#noteCampaign()
@@ -115,7 +125,7 @@ export class TestServer {
     this.#scenario.actAndObserve(this.id, action)
   }
 
-  /** Leaves the results of the inputs so far unchecked: the next assertions are only about later inputs. */
+  /** Leaves the results so far unchecked: the next assertions, and their failure messages, are about later inputs. */
   ignoreResults(): void {
     this.#scenario.ignoreResults()
   }
