@@ -1,5 +1,6 @@
 // Tests of the AppendEntries that a leader sends.
-// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
+// A row is: a server | an event | what must be true afterwards. By default, the server is n1 of three, a follower in
+// term 5, and a message comes from n2. `tests/support/tables/rows.ts` explains the words.
 import { group } from "#suite"
 import { rows } from "./support/project.ts"
 

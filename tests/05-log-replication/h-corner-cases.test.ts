@@ -1,5 +1,6 @@
 // Tests of log replication in unusual states, and in random ones.
-// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
+// A row is: a server | an event | what must be true afterwards. By default, the server is n1 of three, a follower in
+// term 5, and a message comes from n2. `tests/support/tables/rows.ts` explains the words.
 import { test, group, assertTrue, assertMatches, rethrow, assertEqual, show } from "#suite"
 import { isDeepStrictEqual } from "#host/values"
 import { tryAnyStep } from "../support/raft/any-step.ts"
@@ -71,15 +72,18 @@ group("5h", "Corner cases", () => {
       ${formerLeader} or candidate, ${formerLeader} | success 3 or success false    | unchanged, effects none
 
     5h.8 [rule 5] a leader sends an AppendEntries to all followers on every heartbeatTimeout, even after a proposal
-      leader, log 1, matchIndex n2=1 n3=1 | propose then heartbeatTimeout | AppendEntries to n2 n3 | again | AppendEntries to n2 n3
+      leader, log 1, matchIndex n2=1 n3=1 | propose then heartbeatTimeout | AppendEntries to n2 n3
+                                          | again                         | AppendEntries to n2 n3
 
     5h.9 [rule 2] leaderCommit is the leader's commitIndex, even if the follower lacks that entry
       leader, log 1 1 2 5 5, commitIndex 4, nextIndex n2=2, matchIndex n2=1 n3=5 | heartbeatTimeout | messages consistent
 
     5h.10 [rule 7] needSnapshot is repeated at every heartbeat; the follower receives no AppendEntries
       leader, log (5/3) 5, nextIndex n2=3                  | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
-      leader, log (5/3) 5, nextIndex n2=3, matchIndex n2=2 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
-      leader, log (5/3) 5, nextIndex n2=5, matchIndex n2=4 | heartbeatTimeout | AppendEntries to n3 | again | needSnapshot to n2
+      leader, log (5/3) 5, nextIndex n2=3, matchIndex n2=2 | heartbeatTimeout | AppendEntries to n3
+                                                           | again            | needSnapshot to n2
+      leader, log (5/3) 5, nextIndex n2=5, matchIndex n2=4 | heartbeatTimeout | AppendEntries to n3
+                                                           | again            | needSnapshot to n2
 
     5h.11 [rules 16, 19] the reply goes to the sender and follows project 4's rules, even if the message starts below commitIndex
       log 1 1, commitIndex 1            | AppendEntries, prevLog 2/1, entries 5       | success 3

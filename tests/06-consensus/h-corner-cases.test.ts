@@ -1,5 +1,6 @@
 // Tests of commitment in unusual states, and in random ones.
-// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
+// A row is: a server | an event | what must be true afterwards. By default, the server is n1 of three, a follower in
+// term 5, and a message comes from n2. `tests/support/tables/rows.ts` explains the words.
 import { test, citing, group, assertMatches, assertEqual, show } from "#suite"
 import { tryAnyStep } from "../support/raft/any-step.ts"
 import type { Stepper } from "../support/simulated-cluster/stepped-cluster.ts"

@@ -1,5 +1,6 @@
 // Tests of how a candidate counts its votes, and becomes the leader.
-// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
+// A row is: a server | an event | what must be true afterwards. By default, the server is n1 of three, a follower in
+// term 5, and a message comes from n2. `tests/support/tables/rows.ts` explains the words.
 import { group } from "#suite"
 import { rows } from "./support/project.ts"
 
@@ -56,7 +57,8 @@ group("7c", "Counting the votes", () => {
       candidate, log 1 2, nextIndex n2=1 n3=7, matchIndex n2=2 n3=6 | voteGranted | indexes reset
 
     7c.11 [rule 12] the only server in a cluster becomes the leader as soon as it times out
-      servers 1, log 1, currentTerm 3 | electionTimeout | leader, leader n1, currentTerm 4, votedFor n1 | propose | all committed
+      servers 1, log 1, currentTerm 3 | electionTimeout | leader, leader n1, currentTerm 4, votedFor n1
+                                      | propose         | all committed
 
     7c.12 [rule 13] winning an election does not commit older entries
       candidate, log 1 2 | voteGranted then success 2 then success 2, from n3 | commitIndex 0

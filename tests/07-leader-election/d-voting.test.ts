@@ -1,5 +1,6 @@
 // Tests of when a server grants its vote.
-// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
+// A row is: a server | an event | what must be true afterwards. By default, the server is n1 of three, a follower in
+// term 5, and a message comes from n2. `tests/support/tables/rows.ts` explains the words.
 import { test, forAll, group } from "#suite"
 import fc from "fast-check"
 import { requestVote, server } from "../support/raft/build.ts"
@@ -19,9 +20,11 @@ group("7d", "Voting", () => {
       candidate or leader | RequestVote or RequestVote, lastLog 9/4 | voteGranted false, votedFor n1
 
     7d.3 [rules 14, 17] a server grants its vote to the same candidate again, because the first reply may have been lost
-      votedFor n2 | RequestVote | voteGranted, votedFor n2
-      follower    | RequestVote | voteGranted | again                | voteGranted, votedFor n2
-      follower    | RequestVote | voteGranted | RequestVote, from n3 | voteGranted false, votedFor n2
+      votedFor n2 | RequestVote          | voteGranted, votedFor n2
+      follower    | RequestVote          | voteGranted
+                  | again                | voteGranted, votedFor n2
+      follower    | RequestVote          | voteGranted
+                  | RequestVote, from n3 | voteGranted false, votedFor n2
 
     7d.4 [rules 14, 17] in a newer term, a server may vote again
       votedFor n3 or leader | RequestVote, term 6 | voteGranted, votedFor n2

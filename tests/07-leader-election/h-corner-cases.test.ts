@@ -1,5 +1,6 @@
 // Tests of elections in unusual states, and in random ones.
-// These tests are tables. Their notation is explained in `tests/support/tables/rows.ts`.
+// A row is: a server | an event | what must be true afterwards. By default, the server is n1 of three, a follower in
+// term 5, and a message comes from n2. `tests/support/tables/rows.ts` explains the words.
 import { test, group, assertMatches, assertEqual } from "#suite"
 import { tryAnyStep } from "../support/raft/any-step.ts"
 import type { Message } from "../../projects/03-planning/contract.ts"
@@ -43,7 +44,8 @@ group("7h", "Corner cases", () => {
       candidate, servers 5, votesGranted n1 n4 or leader, log 1 2 3 | RequestVote, lastLog 9/4 or RequestVote, lastLog 1/1 | unchanged
 
     7h.8 [rule 1] an AppendEntries from a newer term clears the vote from the old term
-      log 1 2 3, votedFor n3 or candidate or leader | AppendEntries, term 8 | currentTerm 8 | RequestVote, lastLog 9/7 | voteGranted
+      log 1 2 3, votedFor n3 or candidate or leader | AppendEntries, term 8    | currentTerm 8
+                                                    | RequestVote, lastLog 9/7 | voteGranted
 
     7h.9 [rules 2, 9] a vote is not stored by a server that is not a candidate in its term
       candidate                                | voteGranted, term 8  | follower, votesGranted none, votedFor null, currentTerm 8
@@ -64,7 +66,9 @@ group("7h", "Corner cases", () => {
       ${anyRole} | AppendEntries, term 5000000000, prevLog 3/3, entries 5000000000                  | currentTerm 5000000000, success 4
 
     7h.12 [rule 14] a repeated request from the same candidate is checked again, because the log may have changed
-      log 1 | RequestVote, lastLog 2/2 | voteGranted | AppendEntries, from n3, prevLog 1/1, entries 5 | log 1 5 | RequestVote, lastLog 2/2 | voteGranted false
+      log 1 | RequestVote, lastLog 2/2                       | voteGranted
+            | AppendEntries, from n3, prevLog 1/1, entries 5 | log 1 5
+            | RequestVote, lastLog 2/2                       | voteGranted false
 
     7h.13 [rule 10] a majority of votes makes a server the leader only if it is a candidate
       votesGranted n1 n3, votedFor n1, leader n2 | heartbeatTimeout or propose or voteGranted, from n3 | follower, leader n2

@@ -62,7 +62,7 @@ export function assertRefuses(example: Example): void {
 }
 
 /** The arguments of `appendEntries`. */
-export interface AppendCall {
+interface AppendCall {
   readonly log: Log
   readonly prevIndex: Index
   readonly prevTerm: Term

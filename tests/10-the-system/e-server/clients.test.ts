@@ -150,7 +150,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       const wire = await testCluster.connect(leader)
       assertEqual(await wire.command("SET", "k", "1"), "+OK\r\n", "SET k 1 at the leader")
 
-      for (const id of testCluster.ids) diskOf(id).isFull = id !== leader
+      for (const id of testCluster.runningIds) diskOf(id).isFull = id !== leader
       return { testCluster, diskOf, leader, reply: await wire.command("SET", "k", "2") }
     }
 
@@ -180,7 +180,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       const testCluster = await startCluster(after, { timing: { ...relaxedTiming, timeoutMs: 150 } })
       const leader = await testCluster.leader()
       const wire = await testCluster.connect(leader)
-      for (const id of testCluster.ids.filter((other) => other !== leader)) await testCluster.stop(id)
+      for (const id of testCluster.runningIds.filter((other) => other !== leader)) await testCluster.stop(id)
 
       wire.send(request("SET", "k", "v"))
       let reply: string | undefined
@@ -231,7 +231,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       waiting.send(request("INCR", "n"))
 
       const second = await pollFor("another leader", async () => {
-        for (const id of testCluster.ids.filter((other) => other !== first)) {
+        for (const id of testCluster.runningIds.filter((other) => other !== first)) {
           if ((await fetchStatus(testCluster, id)).role === "leader") return id
         }
         return undefined
@@ -272,7 +272,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         got: "the same",
       })
 
-      const follower = testCluster.ids.find((id) => id !== next) ?? ""
+      const follower = testCluster.runningIds.find((id) => id !== next) ?? ""
       const answer = await testCluster.console(follower, "stepdown")
       assertTrue(answer.includes(follower), {
         scenario: "RAFT stepdown, at a follower",
@@ -289,7 +289,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     async ({ after }) => {
       const testCluster = await startCluster(after)
       const leader = await testCluster.leader()
-      const others = testCluster.ids.filter((id) => id !== leader)
+      const others = testCluster.runningIds.filter((id) => id !== leader)
       for (const id of others) await testCluster.stop(id)
 
       const wire = await testCluster.connect(leader)
@@ -387,7 +387,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       const wire = await testCluster.connect(await testCluster.leader())
       for (let i = 1; i <= 20; i++) assertEqual(await wire.command("INCR", "n"), `:${i}\r\n`, `INCR n, number ${i}`)
 
-      const ids = testCluster.ids
+      const ids = testCluster.runningIds
       await testCluster.stopAll()
       for (const id of ids) await testCluster.start(id)
 
@@ -411,7 +411,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     const wire = await testCluster.connect(await testCluster.leader())
     await wire.command("SET", "n", "0")
 
-    const fsyncs = (): number => testCluster.ids.reduce((sum, id) => sum + diskOf(id).fsyncs, 0)
+    const fsyncs = (): number => testCluster.runningIds.reduce((sum, id) => sum + diskOf(id).fsyncs, 0)
     const before = fsyncs()
     wire.send(request("INCR", "n").repeat(300))
     for (let i = 0; i < 300; i++) await wire.reply()

@@ -76,7 +76,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       got: show(unknown),
     })
 
-    const other = testCluster.ids.find((id) => id !== leader) ?? ""
+    const other = testCluster.runningIds.find((id) => id !== leader) ?? ""
     await pollUntil(`RAFT ping ${other} to say that ${other} is alive`, async () => {
       const reply = await testCluster.console(leader, "ping", other)
       return reply.includes("is alive")

@@ -20,7 +20,7 @@ import { startingAs } from "../support/driver/driver.ts"
 import { leaderOfCluster, newLeader } from "../support/driver/starts.ts"
 import { proposal, snapshotResponseFrom } from "../support/inputs.ts"
 import { project } from "../support/project.ts"
-import { expectWholeSnapshot, heartbeatAndAcknowledge } from "../support/snapshots/actions.ts"
+import { assertWholeSnapshotIsSent, heartbeatAndAcknowledge } from "../support/snapshots/actions.ts"
 import {
   assertChunkCount,
   assertChunkSent,
@@ -83,7 +83,7 @@ group("11c", "Sending a snapshot", () => {
       for (const snapshotLength of [0, 1, maxChunk - 1, maxChunk, maxChunk + 1, 2 * maxChunk, 2.5 * maxChunk]) {
         startingAs(newLeader({ chapters, log: compacted({ index: 5, term: 3 }, 4, 4), snapshotLength }), (n1) => {
           n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
-          expectWholeSnapshot(n1, { to: "n2" })
+          assertWholeSnapshotIsSent(n1, { to: "n2" })
           n1.assertState({ role: "leader" })
         })
       }
@@ -277,7 +277,7 @@ group("11c", "Sending a snapshot", () => {
       n1.handle(heartbeatTimeout)
       assertChunkSent(n1, { to: "n2", offset: 0 })
 
-      expectWholeSnapshot(n1, { to: "n2" })
+      assertWholeSnapshotIsSent(n1, { to: "n2" })
       n1.assertState({ role: "leader" })
     })
   })

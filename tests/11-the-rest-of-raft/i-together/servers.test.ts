@@ -15,8 +15,11 @@ import { startLoad, changeMembers, repeatCommand } from "../support/together/ope
 import { project } from "../support/project.ts"
 
 /** Starts servers in this process, which is faster than starting separate processes. */
-function startCluster(after: After, more: Partial<FullServerOptions> = {}, count = 3): Promise<TestCluster> {
-  return TestCluster.start(after, { servers: count }, (options) => project.startFullServer({ ...options, ...more }))
+function startCluster(
+  after: After,
+  { servers = 3, ...more }: Partial<FullServerOptions> & { readonly servers?: number } = {},
+): Promise<TestCluster> {
+  return TestCluster.start(after, { servers }, (options) => project.startFullServer({ ...options, ...more }))
 }
 
 const statusOf = (cluster: TestCluster, id: string): Promise<Status | null> => askStatus(cluster.port(id), 1_000)
@@ -29,7 +32,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     async ({ after }) => {
       const cluster = await startCluster(after, { compactAt: 40 })
       const leader = await cluster.leader()
-      const away = cluster.ids.find((id) => id !== leader) ?? ""
+      const away = cluster.runningIds.find((id) => id !== leader) ?? ""
       await cluster.stop(away)
 
       const clients = startLoad(after, cluster)
@@ -54,7 +57,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   )
 
   test("11i.13", "a cluster moves to other servers under load", { rules: [71] }, async ({ after }) => {
-    const cluster = await startCluster(after, { compactAt: 60, voters: ["n1", "n2", "n3"] }, 5)
+    const cluster = await startCluster(after, { servers: 5, compactAt: 60, voters: ["n1", "n2", "n3"] })
     const clients = startLoad(after, cluster)
     await clients.waitForReplies(40)
 
@@ -80,7 +83,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   test("11i.14", "with a secret, servers accept messages only from each other", { rules: [72] }, async ({ after }) => {
     const cluster = await startCluster(after, { secret: "a secret of this cluster" })
     const leader = await cluster.leader()
-    const other = cluster.ids.find((id) => id !== leader) ?? ""
+    const other = cluster.runningIds.find((id) => id !== leader) ?? ""
 
     // Packets are not encrypted, so an outsider can read the members' ids.
     const memberIdOf = (id: string): string => readIdentity(join(cluster.data, id))?.member ?? ""
@@ -94,8 +97,14 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
 
     for (const message of messages) {
       const body = fullCodec().encode(message)
-      const forgeries = [body, Buffer.concat([Buffer.alloc(32, 7), body]), Buffer.alloc(8)]
-      for (const bytes of forgeries) await sendBytes(cluster.cluster[leader]?.raft.port ?? 0, frame(bytes))
+      const forgeries = {
+        unsigned: body,
+        wronglySigned: Buffer.concat([Buffer.alloc(32, 7), body]),
+        shorterThanSignature: Buffer.alloc(8),
+      }
+      for (const bytes of Object.values(forgeries)) {
+        await sendBytes(cluster.cluster[leader]?.raft.port ?? 0, frame(bytes))
+      }
     }
 
     const state = await statusOf(cluster, leader)
@@ -120,7 +129,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
       await clients.waitForReplies(60)
 
       const leader = await cluster.leader()
-      const [lost = "", other = ""] = cluster.ids.filter((id) => id !== leader)
+      const [lost = "", other = ""] = cluster.runningIds.filter((id) => id !== leader)
       await cluster.stop(lost)
       rmSync(join(cluster.data, lost), { recursive: true })
       const output = await cluster.start(lost).then(() => "it starts", String)
@@ -131,9 +140,9 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
         got: show(output),
       })
 
-      await changeMembers(cluster, ...cluster.ids.filter((id) => id !== lost))
+      await changeMembers(cluster, ...cluster.runningIds.filter((id) => id !== lost))
       await cluster.start(lost, { voters: [] })
-      await changeMembers(cluster, ...cluster.ids)
+      await changeMembers(cluster, ...cluster.runningIds)
       await clients.waitForReplies(20)
 
       await cluster.stop(other)
@@ -149,7 +158,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     async ({ after }) => {
       const cluster = await startCluster(after)
       const first = await cluster.leader()
-      const others = cluster.ids.filter((id) => id !== first)
+      const others = cluster.runningIds.filter((id) => id !== first)
       await changeMembers(cluster, ...others)
 
       const wire = await cluster.connect(first)
@@ -172,15 +181,15 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     "a leader being removed does not hand over to a server that is down",
     { rules: [68] },
     async ({ after }) => {
-      const cluster = await startCluster(after, {}, 4)
+      const cluster = await startCluster(after, { servers: 4 })
       const first = await cluster.leader()
-      const gone = cluster.ids.find((id) => id !== first) ?? ""
+      const gone = cluster.runningIds.find((id) => id !== first) ?? ""
       await cluster.stop(gone)
 
       await pollUntil(`a handover after RAFT members omits the leader and lists ${gone} first`, async () => {
         // On a busy machine, the leader may change on its own.
         const leader = await cluster.leader()
-        const running = cluster.ids.filter((id) => id !== leader)
+        const running = cluster.runningIds.filter((id) => id !== leader)
         const output = await cluster.console(leader, "members", gone, ...running)
         if (output.startsWith("refused")) return false
 
@@ -199,7 +208,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     "a server does not start on a folder without a log, or on another's",
     { rules: [73] },
     async ({ after }) => {
-      const cluster = await startCluster(after, {}, 2)
+      const cluster = await startCluster(after, { servers: 2 })
       await cluster.stopAll()
       const n1 = join(cluster.data, "n1")
       const n2 = join(cluster.data, "n2")
@@ -219,7 +228,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
   )
 
   test("11i.19", "a second server does not start on a folder that is in use", { rules: [74] }, async ({ after }) => {
-    const { data } = await startCluster(after, {}, 1)
+    const { data } = await startCluster(after, { servers: 1 })
     const second = project.startFullServer({ cluster: await freeAddresses(1), id: "n1", data })
     after(() => second.then((server) => server.close(), String))
     await assertRejects(
@@ -231,7 +240,7 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
 
   test("11i.20", "a server says what it drops from the end of its log", { rules: [75] }, async ({ after }) => {
     const lines: string[] = []
-    const cluster = await startCluster(after, { log: (line) => lines.push(line) }, 1)
+    const cluster = await startCluster(after, { servers: 1, log: (line) => lines.push(line) })
     const set = async (value: string) => {
       const wire = await cluster.connect(await cluster.leader())
       await wire.command("SET", "k", value)

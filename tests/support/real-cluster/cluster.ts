@@ -89,8 +89,7 @@ export class TestCluster {
     after(() => this.stopAll())
   }
 
-  /** The ids of the servers that are running. */
-  get ids(): readonly string[] {
+  get runningIds(): readonly string[] {
     return [...this.#running.keys()].toSorted()
   }
 
@@ -111,7 +110,7 @@ export class TestCluster {
   }
 
   async stopAll(): Promise<void> {
-    await Promise.all(this.ids.map((id) => this.stop(id)))
+    await Promise.all(this.runningIds.map((id) => this.stop(id)))
   }
 
   /** The servers' client addresses. */
@@ -140,7 +139,7 @@ export class TestCluster {
   /** Waits until a server is serving requests, and returns its id. */
   async leader(): Promise<string> {
     return await pollFor("a server that serves requests", async () => {
-      for (const id of this.ids) {
+      for (const id of this.runningIds) {
         const wire = await this.connect(id)
         const reply = await wire.command("GET", "no-such-key")
         wire.socket.destroy()
@@ -152,7 +151,7 @@ export class TestCluster {
 
   async follower(): Promise<string> {
     const leader = await this.leader()
-    const other = this.ids.find((id) => id !== leader)
+    const other = this.runningIds.find((id) => id !== leader)
     if (other === undefined) throw new Error("a single-server cluster has no follower")
     return other
   }

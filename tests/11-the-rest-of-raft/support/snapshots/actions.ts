@@ -44,9 +44,9 @@ export function handleRemainingChunks(server: TestServer, snapshot: SnapshotEnd)
 /**
  * A follower acknowledges each chunk but the last. Fails unless they cover the snapshot from its start, without gaps.
  */
-export function expectWholeSnapshot(leader: TestServer, options: { readonly to: ServerId }): void {
+export function assertWholeSnapshotIsSent(leader: TestServer, options: { readonly to: ServerId }): void {
   requireOnlyFields(options, ["to"])
-  requireUsage(leader.id === "n1" && isServerId(options.to), 'expectWholeSnapshot(n1, { to: "n2" })')
+  requireUsage(leader.id === "n1" && isServerId(options.to), 'assertWholeSnapshotIsSent(n1, { to: "n2" })')
   leader.act((cluster) => acknowledgeChunks(cluster, options.to))
 }
 

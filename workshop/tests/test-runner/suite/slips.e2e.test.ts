@@ -1,4 +1,5 @@
 /** Tests that a slip in a test is an error with its file and line, and never a pass or a student's failure. */
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { parseStage } from "../../../course/stages.ts"
@@ -11,7 +12,7 @@ import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { makeGrader } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 
-const onlyAdded = (all: readonly TestInfo[]) => all.filter(({ id }) => id.includes("z."))
+const onlyAdded = (all: readonly TestInfo[]) => all.filter(({ id }) => /[pz]/.test(id))
 
 /** Adds a file with these lines to a suite, and runs its tests on the reference solution. */
 async function failuresOf(project: number, lines: readonly string[], helper = "") {
@@ -263,3 +264,10 @@ test.skipIf(process.platform === "win32")(
     expect(kinds).toEqual(["wrong-result", "wrong-result", "wrong-result", "wrong-result", "missing", "missing"])
   },
 )
+
+test.for([4, 6, 10])("the guide's example of a private test for project %i passes", async (project) => {
+  const guide = readFileSync(join(root, "docs/teach/private-tests.md"), "utf8")
+  const example = guide.split(/^```.*/m).find((block) => block.includes(`group("${project}p"`)) ?? ""
+
+  expect(await failuresOf(project, [example])).toEqual([undefined])
+})
