@@ -18,8 +18,8 @@ const exampleHeading = 'a heading such as "5c.1 [rules 8, 9] a title"'
 type CheckRow = (row: string, rules: readonly number[]) => void
 
 /** Returns a function that defines the tests of a table. */
-export function testsOf(checkRow: CheckRow, defaults: TestOptions = {}) {
-  return (table: string, options = defaults): void => {
+export function testsOf(checkRow: CheckRow) {
+  return (table: string, options: TestOptions = {}): void => {
     for (const section of table.trim().split(breakBeforeHeading)) defineTest(section, checkRow, options)
   }
 }
