@@ -204,10 +204,8 @@ group("11g", "Backpressure and message sizes", () => {
 
         network.heal()
         n1.heartbeatAndSettle({ times: 20 })
-        for (const server of allServers) {
-          server.assertLastIndex(15)
-          server.assertState({ commitIndex: 15 })
-        }
+        for (const server of allServers) server.assertLastIndex(15)
+        for (const server of allServers) server.assertState({ commitIndex: 15 })
       })
     },
   )

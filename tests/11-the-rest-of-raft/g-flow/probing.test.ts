@@ -252,10 +252,8 @@ group("11g", "The probe and replicate states", () => {
 
       network.heal()
       n1.heartbeatAndSettle({ times: 3 })
-      for (const server of allServers) {
-        server.assertLastIndex(4)
-        server.assertState({ commitIndex: 4 })
-      }
+      for (const server of allServers) server.assertLastIndex(4)
+      for (const server of allServers) server.assertState({ commitIndex: 4 })
     })
   })
 
