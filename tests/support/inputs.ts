@@ -1,7 +1,7 @@
 /**
  * The inputs that tests give to a server or a replica: clients' requests, timeouts, and messages from other servers.
  */
-import { failOnSlip, hasOnlyFields, requireUsage } from "#suite"
+import { requireUsage, requireOnlyFields } from "#suite"
 import type {
   AppendEntries,
   AppendEntriesResponse,
@@ -218,10 +218,4 @@ export function envelope(
 export function formatFields(fields: object): string {
   const texts = Object.entries(fields).map(([name, value]) => `${name} ${formatBriefly(value)}`)
   return texts.length === 0 ? "" : ` (${texts.join(", ")})`
-}
-
-/** Reports a misspelt field as a mistake in the test. No compiler checks an instructor's private tests. */
-export function requireOnlyFields(fields: object, names: readonly string[]): void {
-  if (hasOnlyFields(fields, names)) return
-  failOnSlip(`expected an object with no fields but ${names.join(", ")}; got ${formatBriefly(fields)}`)
 }

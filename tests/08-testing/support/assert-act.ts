@@ -1,5 +1,5 @@
 /** Helpers for the tests of `act`, which performs one action on a cluster state (a `World`). */
-import { assertTrue, assertMatches, assertEqual } from "#suite"
+import { assertTrue, assertMatches, assertEqual, requireOnlyFields } from "#suite"
 import type { Effect, Message, RaftEvent, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Acted, Action, Raft, World } from "../../../projects/08-testing/contract.ts"
 import { server, servers } from "../../support/raft/build.ts"
@@ -50,7 +50,10 @@ interface ActCase {
 }
 
 /** Performs the action of a test case. Checks which server received which event, and what is in flight afterwards. */
-export function assertAct({ inFlight, action, sends = [], receives, after, inAnyOrder = false }: ActCase): void {
+export function assertAct(actCase: ActCase): void {
+  requireOnlyFields(actCase, ["inFlight", "action", "sends", "receives", "after", "inAnyOrder"])
+  const { inFlight, action, sends = [], receives, after, inAnyOrder = false } = actCase
+
   const got: unknown[] = []
   const effects: readonly Effect[] = [{ type: "resetElectionTimer" }, { type: "refused", leader: null }]
   const raft = toyProtocol((node, event) => {

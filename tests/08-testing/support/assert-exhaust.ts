@@ -6,7 +6,7 @@
  * explores a protocol from `protocols.ts` on two servers, up to term 1, with all other bounds at 0. The search must
  * visit 4 states, of which the farthest is 2 moves from the start.
  */
-import { assertTrue, assertMatches, assertEqual } from "#suite"
+import { assertTrue, assertMatches, assertEqual, requireOnlyFields } from "#suite"
 import type { Exhausted, ExhaustOptions } from "../../../projects/08-testing/contract.ts"
 import { replay } from "../../support/reference.ts"
 import { project } from "./project.ts"
@@ -23,6 +23,8 @@ interface SearchSetup extends Partial<ExhaustOptions["bounds"]>, Pick<Options, "
 
 function optionsOf(search: SearchSetup): Options {
   const { servers = 0, terms = 0, entries = 0, messages = 0, crashes = 0, properties = [], ...rest } = search
+  requireOnlyFields(rest, ["mode", "symmetry", "maxStates"])
+
   const options = { ...rest, bounds: { servers, terms, entries, messages, crashes } }
   return properties === "default" ? options : { ...options, properties }
 }
@@ -49,13 +51,16 @@ export function assertNoViolation(
 
 /**
  * Runs `exhaust`, which must find a violation. The suite replays the reported schedule to confirm it.
- * @param actions  if given, the number of actions that the schedule must have
+ * @param expected  may say how many actions the schedule must have
  */
 export function assertViolation(
   { description, raft }: Protocol,
   search: SearchSetup,
-  { actions }: { actions?: number } = {},
+  expected: { actions?: number } = {},
 ): void {
+  requireOnlyFields(expected, ["actions"])
+  const { actions } = expected
+
   const options = { ...optionsOf(search), raft }
   const { found, complete } = project.exhaust(options)
   const scenario = `${description}\n${formatSearch(options)}`

@@ -11,10 +11,11 @@
  * handling a heartbeatTimeout at exactly the times listed. Most of these protocols send only messages that carry
  * nothing but a number, and have the type RequestVoteResponse.
  */
-import { assertMatches, assertEqual, show } from "#suite"
+import { assertMatches, assertEqual, show, requireOnlyFields, requireUsage } from "#suite"
 import type { Fault, Link, Millis, Operation, Workload } from "../../../projects/09-simulation/contract.ts"
 import type { Protocol } from "./protocols.ts"
 import { constant, linesOf, neverMs, run, stepTimes, type Run } from "./runs.ts"
+import { servers } from "../../support/raft/build.ts"
 
 /** A simulation in which nothing is random. By default, three servers run for a second, and messages take 5 ms. */
 interface Setup {
@@ -34,6 +35,20 @@ interface Setup {
   readonly workload?: Partial<Workload>
   readonly faults?: readonly Fault[]
 }
+
+const setupFields: readonly (keyof Setup)[] = [
+  "servers",
+  "duration",
+  "recovery",
+  "heartbeat",
+  "election",
+  "disk",
+  "latency",
+  "loss",
+  "duplicate",
+  "workload",
+  "faults",
+]
 
 /** One client, which thinks for 50 ms. */
 export const oneClient: Partial<Workload> = {
@@ -104,10 +119,17 @@ function runSetup(node: Protocol["node"], setup: Setup): Run {
 }
 
 export function assertRun({ description, node }: Protocol, setup: Setup, expected: RunExpectations): void {
+  requireOnlyFields(setup, setupFields)
+  requireOnlyFields(expected, [...events, "steps", ...Object.keys(measures), "silentAt"])
+  requireUsage(Object.keys(expected).length > 0, "at least one expectation")
+
   const result = runSetup(node, setup)
   const scenario = `${description}\n${show(setup)}`
 
   for (const event of [...events, "steps"] as const) {
+    if (!(event in expected)) continue
+    requireOnlyFields(expected[event] ?? {}, servers(setup.servers ?? 3))
+
     for (const [server, at] of Object.entries(expected[event] ?? {})) {
       const got = stepTimes(result, server, event === "steps" ? undefined : event).map(rounded)
       assertEqual(got, at, `${scenario}\n${server}: when it handled ${event}`)
@@ -135,7 +157,7 @@ function silentLinks({ events }: Run, at: Millis): readonly string[] {
     .filter((step) => step.at === at)
     .map(({ message = 0, server }) => `${senders.get(message) ?? ""}>${server}`)
 
-  const servers = [...new Set(steps.map(({ server }) => server))].toSorted()
-  const links = servers.flatMap((from) => servers.filter((to) => to !== from).map((to) => `${from}>${to}`))
+  const ids = [...new Set(steps.map(({ server }) => server))].toSorted()
+  const links = ids.flatMap((from) => ids.filter((to) => to !== from).map((to) => `${from}>${to}`))
   return links.filter((link) => !heard.includes(link))
 }

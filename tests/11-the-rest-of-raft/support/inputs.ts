@@ -1,5 +1,5 @@
 /** The inputs that project 11 adds to those in `tests/support/inputs.ts`, for servers, replicas and random walks. */
-import { requireUsage } from "#suite"
+import { requireUsage, requireOnlyFields } from "#suite"
 import type { Index, ServerId, Term } from "../../../projects/03-planning/contract.ts"
 import type {
   Configuration,
@@ -8,7 +8,7 @@ import type {
   FullNode,
   Snapshot,
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { envelope, formatFields, requireOnlyFields, type Incoming, type InTerm } from "../../support/inputs.ts"
+import { envelope, formatFields, type Incoming, type InTerm } from "../../support/inputs.ts"
 import { proposalFor, servers } from "../../support/raft/build.ts"
 import type { Machines } from "./clusters/machines.ts"
 

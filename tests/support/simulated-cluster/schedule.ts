@@ -1,5 +1,5 @@
 /** Drives a cluster through random events and faults, and checks that it recovers afterwards. */
-import { fail, forSeeds, assertTrue, settings, show } from "#suite"
+import { fail, forSeeds, assertTrue, settings, show, requireOnlyFields, requireUsage } from "#suite"
 import type { Envelope, Json, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import { leader, logOf, server, servers } from "../raft/build.ts"
 import { lastIndex, termAt } from "../reference.ts"
@@ -45,6 +45,11 @@ const timeoutsPerServer = 4
  * time out and crash, and the network is partitioned. Then all faults end, and the cluster must recover.
  */
 export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
+  requireUsage(
+    schedule.steps > 0 && ["suite", "project"].includes(schedule.elections),
+    '`steps`, and `elections`: "suite" or "project"',
+  )
+
   const random = new Random(schedule.seed)
   const names = servers(schedule.servers)
   const oldState = random.chance(0.1) ? longRunningState() : {}
@@ -82,7 +87,10 @@ export function runSchedule(project: Stepper, schedule: Schedule): Cluster {
 }
 
 /** Runs one random schedule for each seed, cycling through the given cluster sizes. */
-export function runSchedules(project: Stepper, { sizes, seeds, steps, elections }: Schedules): void {
+export function runSchedules(project: Stepper, schedules: Schedules): void {
+  requireOnlyFields(schedules, ["sizes", "seeds", "steps", "elections"])
+  const { sizes, seeds, steps, elections } = schedules
+
   const firstSeed = 1000 * sizes[0]
   forSeeds({ first: firstSeed, count: seeds }, (seed) => {
     const size = sizes[seed % sizes.length] ?? sizes[0]

@@ -1,6 +1,6 @@
 /** The functions for writing a suite. See docs/contributing/writing-tests.md. */
 export { assertEqual, assertMatches, assertRejects, assertThrows, assertTrue } from "./assert.ts"
-export { failOnSlip, hasOnlyFields, requireUsage } from "./slips.ts"
+export { failOnSlip, hasOnlyFields, requireOnlyFields, requireUsage } from "./slips.ts"
 export type { After } from "../../lib/clean-up.ts"
 export { muted, remark, showTrafficWith } from "./calls.ts"
 export { group, type TestOptions } from "./test.ts"

@@ -1,5 +1,7 @@
 /** Reports a slip in a test, such as a misspelt option. It is an error, and is never blamed on the code under test. */
 import { fail } from "./failure.ts"
+import { showOnOneLine } from "./values/show.ts"
+import { clip } from "../../lib/text/style.ts"
 
 /** Ends the current test because of a mistake in the test itself. */
 export function failOnSlip(problem: string): never {
@@ -21,4 +23,10 @@ export function hasOnlyFields(options: unknown, fields: readonly string[]): bool
 export function requireNoVerdict(returned: unknown): void {
   if (returned === false) failOnSlip("it returns false, but only an assertion such as assertTrue can fail a test")
   if (returned instanceof Promise) failOnSlip("nothing waits for the body of forAll or forSeeds, so it cannot be async")
+}
+
+/** Reports a misspelt field as a mistake in the test. No compiler checks an instructor's private tests. */
+export function requireOnlyFields(fields: object, names: readonly string[]): void {
+  if (hasOnlyFields(fields, names)) return
+  failOnSlip(`expected an object with no fields but ${names.join(", ")}; got ${clip(showOnOneLine(fields), 200)}`)
 }

@@ -4,7 +4,8 @@ import type { Handled, Input, Output, Replica } from "../../../../projects/10-th
 import { candidate, leader, server } from "../../../support/raft/build.ts"
 import { formatEvent } from "../../../support/raft/format.ts"
 import { ReplicaDriver } from "../../../support/replica/driver.ts"
-import { formatClientInput, requireOnlyFields, type Incoming } from "../../../support/inputs.ts"
+import { formatClientInput, type Incoming } from "../../../support/inputs.ts"
+import { requireOnlyFields } from "#suite"
 import { addresses } from "../../../support/store/requests.ts"
 import { project } from "../project.ts"
 

@@ -1,7 +1,6 @@
 /** The assertions that only chapter 2 needs. Like a `TestServer`'s own, they are about its recent inputs. */
-import { requireUsage } from "#suite"
+import { requireUsage, requireOnlyFields } from "#suite"
 import type { Conflict, Index, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
-import { requireOnlyFields } from "../../../support/inputs.ts"
 import { sent } from "../../../support/raft/build.ts"
 import { nextAboveMatchClaim } from "../../../support/tables/claims.ts"
 import { appendsTo, boundClaim, claimInWords, prevLogIndexClaim } from "../driver/claims.ts"

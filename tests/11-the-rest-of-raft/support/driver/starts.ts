@@ -1,8 +1,8 @@
 /** The states in which a scenario can start. A start can be used many times, since each use builds a new cluster. */
-import { requireUsage } from "#suite"
+import { requireUsage, requireOnlyFields } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Chapter, Configuration } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { electionTimeout, requireOnlyFields, successFrom } from "../../../support/inputs.ts"
+import { electionTimeout, successFrom } from "../../../support/inputs.ts"
 import { servers, vote } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import type { ScenarioFacts } from "../clusters/every-configuration.ts"

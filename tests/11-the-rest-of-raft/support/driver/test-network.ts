@@ -1,8 +1,7 @@
 /** The network of a scenario. A message stays in flight until the test has it delivered or lost. */
-import { requireUsage } from "#suite"
+import { requireUsage, requireOnlyFields } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullMessage } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { requireOnlyFields } from "../../../support/inputs.ts"
 import type { Scenario } from "./scenario.ts"
 import { requireMessageType, requireNoMore, requireServerId } from "./usage.ts"
 

@@ -1,8 +1,8 @@
 /** One server of a scenario, with the inputs and assertions that several chapters need. `driver.ts` introduces it. */
-import { requireUsage } from "#suite"
+import { requireUsage, requireOnlyFields } from "#suite"
 import type { Index, Log, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullEffect, FullMessage, FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { requireOnlyFields, voteFrom } from "../../../support/inputs.ts"
+import { voteFrom } from "../../../support/inputs.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import {
   atMostRefusalClaim,

@@ -1,10 +1,9 @@
 /**
  * Refuses slips in a test's arguments. The types say the same, but no compiler checks an instructor's private tests.
  */
-import { requireUsage, failOnSlip, show } from "#suite"
+import { requireUsage, failOnSlip, show, requireOnlyFields } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Chapter, FullEvent, FullMessage } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { requireOnlyFields } from "../../../support/inputs.ts"
 import { isServerId } from "../../../support/tables/words.ts"
 import type { ServerInput } from "../inputs.ts"
 

@@ -1,6 +1,6 @@
 /** The assertions of chapter 7. They are about the AppendEntries that the recent inputs have made a leader send. */
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
-import { requireOnlyFields } from "../../../support/inputs.ts"
+import { requireOnlyFields } from "#suite"
 import { appendsTo, boundClaim, type Bound } from "../driver/claims.ts"
 import type { TestServer } from "../driver/test-server.ts"
 import { sizeOf } from "./sizes.ts"

@@ -1,8 +1,7 @@
 /** The assertions of chapter 6. Some give the server further inputs, to find out how it would react. */
-import { isEqual } from "#suite"
+import { isEqual, requireOnlyFields } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullNode } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { requireOnlyFields } from "../../../support/inputs.ts"
 import { requestVote, sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex } from "../../../support/reference.ts"
 import { claimInWords, type ClaimBuilder } from "../driver/claims.ts"

@@ -1,5 +1,5 @@
 /** Starts project 11's replica for a test. `tests/support/replica/driver.ts` has most methods that a test calls. */
-import { assertTrue, assertEqual, failOnSlip, requireUsage } from "#suite"
+import { assertTrue, assertEqual, failOnSlip, requireUsage, requireOnlyFields } from "#suite"
 import type { Cluster, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type {
   Chapter,
@@ -13,7 +13,7 @@ import type {
   ReplicaOptions,
   Saved,
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { electionTimeout, heartbeatTimeout, requireOnlyFields, successFrom, voteFrom } from "../../../support/inputs.ts"
+import { electionTimeout, heartbeatTimeout, successFrom, voteFrom } from "../../../support/inputs.ts"
 import { servers } from "../../../support/raft/build.ts"
 import { ReplicaDriver } from "../../../support/replica/driver.ts"
 import { formatReply } from "../../../support/replica/replies.ts"

@@ -1,8 +1,8 @@
 /** The inputs of several steps that only chapter 3 needs. */
-import { requireUsage, assertEqual, fail } from "#suite"
+import { requireUsage, assertEqual, fail, requireOnlyFields } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { FullEffect, InstallSnapshot } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { requireOnlyFields, successFrom } from "../../../support/inputs.ts"
+import { successFrom } from "../../../support/inputs.ts"
 import { sentOfType } from "../../../support/raft/build.ts"
 import { isServerId } from "../../../support/tables/words.ts"
 import type { FullCluster } from "../clusters/full-cluster.ts"

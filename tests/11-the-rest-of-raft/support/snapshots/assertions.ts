@@ -1,8 +1,7 @@
 /** The assertions of chapter 3. Like a `TestServer`'s own, they are about its recent inputs. */
-import { exactly } from "#suite"
+import { exactly, requireOnlyFields } from "#suite"
 import type { Index, ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { Configuration, InstallSnapshot } from "../../../../projects/11-the-rest-of-raft/contract.ts"
-import { requireOnlyFields } from "../../../support/inputs.ts"
 import { sentOfType } from "../../../support/raft/build.ts"
 import { firstEntryClaim, type RowClaim } from "../../../support/tables/claims.ts"
 import { basicOutcomeOf, claimInWords } from "../driver/claims.ts"
