@@ -92,7 +92,8 @@ async function run(id: string): Promise<Failure | undefined> {
  * have put other values there, and if the failure were lost, the test would count as passed.
  */
 function plainPartsOf(failure: Failure): Partial<Failure> {
-  const { project, linesBelowId, rules, callTrace, isCutShort, isGenerated, hasRun, location, thrownAt, ...texts } = failure
+  const { project, linesBelowId, rules, callTrace, isCutShort, isGenerated, hasRun, location, thrownAt, ...texts } =
+    failure
   const parts: [string, unknown][] = Object.entries(texts).filter(([, text]) => typeof text === "string")
   if (typeof project === "number") parts.push(["project", project])
   if (typeof linesBelowId === "number") parts.push(["linesBelowId", linesBelowId])
