@@ -14,7 +14,7 @@ import { pictureSources } from "../../pages/book/scene-pictures.ts"
 import { findLevel } from "../../pages/game/levels/index.ts"
 import { git } from "../../lib/git.ts"
 import { freePort } from "../../lib/ports.ts"
-import { stateFolder } from "../../lib/root.ts"
+import { root, stateFolder } from "../../lib/root.ts"
 import { expectOnlyBookServed } from "../pages/book/only-book-served.ts"
 import { addPrivateFiles } from "../teach/kit/leaks.ts"
 import { EditorPage } from "../editor/editor-page.ts"
@@ -34,6 +34,7 @@ let browser: Browser
 beforeAll(async () => {
   for (const { path } of [clone, newcomer]) {
     cpSync(join(stateFolder, "book.bin"), join(path, ".workshop/book.bin"))
+    cpSync(join(root, "projects/README.md"), join(path, "projects/README.md")) // it is in the book, but is no skeleton
     git(path, ["init"])
     git(path, ["remote", "add", "origin", repositoryUrl() ?? "none"]) // the front page has this address
   }
