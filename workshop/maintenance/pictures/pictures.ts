@@ -43,8 +43,9 @@ export async function replayOnReference({ raft, servers, actions }: Scene): Prom
 /** What the files in `docs/assets/pictures/` and `docs/assets/diagrams/` should contain, by path. */
 export async function currentPictures(): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>()
-  for (const path of filesIn("docs/assets/diagrams"))
+  for (const path of filesIn("docs/assets/diagrams")) {
     files.set(path, read(path).replace(/<style>[^]*<\/style>/, styleSheet))
+  }
 
   for (const [name, scene] of Object.entries(courseScenes())) {
     const groups = pictureGroupsOf(name)
