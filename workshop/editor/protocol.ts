@@ -2,9 +2,8 @@
 import type { Hint } from "../course/spec.ts"
 import type { Location } from "../lib/location.ts"
 import type { Scene } from "../raft/scenes/scene.ts"
-import type { LocationToFix } from "../test-runner/diagnosis/location-to-fix.ts"
 import type { TypeProblem } from "../test-runner/compile/type-problems.ts"
-import type { Failure } from "../test-runner/suite/protocol.ts"
+import type { Failure, Detail } from "../test-runner/suite/protocol.ts"
 import type { PrintingCommand } from "./commands.ts"
 
 /** Texts, by their paths in a clone. */
@@ -77,11 +76,11 @@ export interface ShownFailure {
   /** Whether no test could run, as after a syntax error. */
   readonly doesNotLoad: boolean
   readonly rules: readonly ShownRule[]
-  /** The student's functions that ran. */
-  readonly ran: readonly string[]
-  readonly location: LocationToFix
-  /** Another of the student's projects in which the mistake may be, since it has not passed its own tests. */
-  readonly suspectProject: number | undefined
+  /** The failure's details, and the student's functions that ran. */
+  readonly evidence: readonly Detail[]
+  readonly location: Location
+  /** Whether the test passes with the reference solutions in place of the student's earlier projects. */
+  readonly passesOnReference: boolean
   readonly hints: readonly Hint[]
   /** What the student's code printed in this test. */
   readonly printed: readonly string[]

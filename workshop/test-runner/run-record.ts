@@ -87,7 +87,7 @@ export class RunRecord {
     }
 
     const { tests } = await this.session.run(recording, this.selection)
-    for (const test of tests) this.decided.set(test.id, test) // now with `passesAlone`
+    for (const test of tests) this.decided.set(test.id, test) // now with the evidence of `diagnosis/examine.ts`
     for (const { id } of tests.filter(isSkipped)) this.printed.delete(id) // it may have begun before it was skipped
 
     await this.#checkTypesOnce()

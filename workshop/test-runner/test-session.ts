@@ -9,7 +9,7 @@ import { isSafetyId } from "../course/safety.ts"
 import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
-import type { TestInfo, RecordingRequest, RunSettings } from "./suite/protocol.ts"
+import type { TestInfo, RecordingRequest, RunSettings, TestConfig } from "./suite/protocol.ts"
 import { captureTestedVersion, savedResult, saveResult } from "./progress/saved-results.ts"
 import { findSubject, codeSourceFor, type CodeSource, type Subject } from "./compile/code-source.ts"
 import type { CodeOwner } from "../course/whose.ts"
@@ -21,10 +21,12 @@ import { SuiteRunner } from "./run/suite-runner.ts"
 import type { TypeProblem } from "./compile/type-problems.ts"
 import { firstLessonStepOf, lessonStepOf } from "../course/page-order.ts"
 import { memoize } from "../lib/memoize.ts"
-import { formatLocationToFix, locationToFix } from "./diagnosis/location-to-fix.ts"
+import { locationToFix } from "./diagnosis/location-to-fix.ts"
 import { exerciseTestedBy } from "../course/exercises.ts"
 import { requireTypeScript } from "./progress/language.ts"
 import type { Effort } from "./effort.ts"
+import { examineFailure } from "./diagnosis/examine.ts"
+import { formatLocation } from "../lib/location.ts"
 
 /** The part of a suite to run: all of it if `seed` is `null` and `only` is empty. */
 export interface TestSelection extends Pick<RunSettings, "seed">, Pick<RunOptions, "skipsLaterSteps"> {
@@ -51,7 +53,6 @@ export interface RunListener extends Pick<
  */
 export const studentOptions = {
   sourceMaps: true,
-  measuresCoverage: true,
   retries: "first",
   maxWastedMs: 4_000,
 } as const
@@ -62,19 +63,17 @@ interface LanguageProfile {
   readonly groups: readonly string[] | undefined
   /** A multiplier for the number of random seeds. */
   readonly thoroughness: number
-  /** How many failed tests to try in isolation before giving up: see `alone.ts`. */
-  readonly triesAlone: number
   readonly isSlow: boolean
 }
 
 function profileFor(stage: Stage, sourceRoot: string): LanguageProfile {
   if (!isInAnotherLanguage(stage, sourceRoot)) {
-    return { groups: undefined, thoroughness: 1, triesAlone: 5, isSlow: false }
+    return { groups: undefined, thoroughness: 1, isSlow: false }
   }
 
   // Other languages are slower, so they get half as many seeds, except in the suites that need all of them.
   const thoroughness = stage.needsAllSeeds ? 1 : 0.5
-  return { groups: stage.blackBoxGroups, thoroughness, triesAlone: 1, isSlow: true }
+  return { groups: stage.blackBoxGroups, thoroughness, isSlow: true }
 }
 
 /** Selects the tests that can run on a project in `sourceRoot`. */
@@ -172,15 +171,13 @@ export class TestSession {
   }
 
   /** Runs the suite. Results for the student's own projects are saved. */
-  async run(
-    { onStart, ...listener }: RunListener,
-    { seed, only, inspect = false, isTrial, recording, skipsLaterSteps = false }: TestSelection,
-  ): Promise<SuiteOutcome> {
+  async run({ onStart, ...listener }: RunListener, selection: TestSelection): Promise<SuiteOutcome> {
+    const { seed, only, inspect, isTrial, recording, skipsLaterSteps = false } = selection
     const { stage, subject, on } = this
     const source = await this.source()
     const tested = captureTestedVersion(stage, on, source)
-    const { thoroughness, triesAlone, isSlow } = profileFor(stage, subject.sourceRoot)
-    const isOneTest = only.length === 1 && only.every((name) => name.includes("."))
+    const { isSlow } = profileFor(stage, subject.sourceRoot)
+    const config = this.#configFor(selection)
 
     const select = (all: readonly TestInfo[]): readonly TestInfo[] => {
       this.#allTests = all
@@ -195,28 +192,44 @@ export class TestSession {
       ...studentOptions,
       skipsLaterSteps,
       keepsQuickTogether: stage.kind === "raft" && !isSlow, // these take less time than starting a process
-      triesAlone: isTrial === true ? 0 : triesAlone,
-      config: {
-        seed,
-        inspect,
-        // The lab draws the steps itself, so it needs only the short form of a failure.
-        inFull: !recording && (seed !== null || isOneTest),
-        recording: recording ?? null,
-        options: on === "reference" ? " --on reference" : "",
-        thoroughness: Math.min(thoroughness, this.#effort.maxThoroughness),
-      },
+      measuresCoverage: recording !== undefined, // the lab can show the run of an infinite loop only with probes
+      config,
       concurrency: Math.min(processCountFor(stage, isSlow), this.#effort.maxProcesses),
     })
-    const outcome = { stage, subject: subject.name, tests }
+    let outcome: SuiteOutcome = { stage, subject: subject.name, tests }
+
+    const shown = this.whatIsNext(outcome, only)
+    if (shown.kind === "fix" && isTrial !== true && inspect !== true) {
+      const { signal } = listener
+      const run = { runner: this.#runner, source, outcome, config, ...(signal && { signal }) }
+      const examined = await examineFailure(shown.test, run)
+
+      // If the student has saved a file meanwhile, the evidence is about other code than the failure.
+      if (captureTestedVersion(stage, on, source).fingerprint === tested.fingerprint) outcome = examined
+    }
 
     // With a single seed, tests are less thorough than usual, so the result is not saved.
     if (subject.name !== "mine" || seed !== null || isTrial === true) return outcome
 
     const next = this.whatIsNext(outcome, only)
-    const location = next.kind === "fix" ? formatLocationToFix(locationToFix(outcome, next.test)) : undefined
+    const location = next.kind === "fix" ? formatLocation(locationToFix(outcome, next.test)) : undefined
     await saveResult(outcome, next, location, tested, runnableTests(stage, subject.sourceRoot, this.#allTests))
     if (!doesNotLoad(outcome)) this.#remember(outcome) // a typo must not make all tests count as fixed afterwards
     return outcome
+  }
+
+  #configFor({ seed, only, inspect = false, recording }: TestSelection): Partial<TestConfig> {
+    const isOneTest = only.length === 1 && only.every((name) => name.includes("."))
+
+    return {
+      seed,
+      inspect,
+      // The lab draws the steps itself, so it needs only the short form of a failure.
+      inFull: !recording && (seed !== null || isOneTest),
+      recording: recording ?? null,
+      options: this.on === "reference" ? " --on reference" : "",
+      thoroughness: Math.min(thoroughnessFor(this.stage, this.subject.sourceRoot), this.#effort.maxThoroughness),
+    }
   }
 
   /** @param outcome  the results so far */

@@ -2,8 +2,8 @@
 import { inFull } from "#suite"
 import type { Files } from "./disk.ts"
 
-/** A mistake usually shows in what was written last, so a failure shows the last lines of each file. */
-const shown = { lines: 4, characters: 130 }
+/** The files of a hand-written test are shown whole. Other tests write megabytes, of which a failure shows the end. */
+const shown = { lines: 20, characters: 400 }
 const shownInFull = { lines: 100, characters: 1_000 }
 
 export function formatFiles(files: Files): string {

@@ -21,8 +21,11 @@ type Note = () => string
 
 type Entry<State> = TracedStep<State> | Note
 
-/** How many of the latest steps a failure shows: by default, and when the user has asked for the whole run. */
-const stepsShown = { usually: 8, inFull: 10_000 }
+/**
+ * How many of the latest steps a failure shows. A random run has thousands, so the user gets all of those only by
+ * asking for that one test.
+ */
+const stepsShown = { usually: 25, inFull: 10_000 }
 
 /** The steps that are kept by default. A step holds its states, and a million of those would not fit in memory. */
 const stepsKept = 200

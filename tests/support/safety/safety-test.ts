@@ -121,7 +121,7 @@ export function defineSafetyTests<T extends Observation>({ runs, invariants, ...
 }
 
 /** A failure shows the first `beforeGap` lines of a long trace, and enough of its last lines to make up `total`. */
-const linesShown = { total: 20, beforeGap: 8 }
+const linesShown = { total: 60, beforeGap: 20 }
 
 function formatTrace(trace: Trace): string {
   const lines = trace.map((line) => line())
@@ -236,7 +236,10 @@ class SharedRuns<T extends Observation> {
         continue
       }
 
-      const failure = new TestFailure({ kind: "cpu-timeout", summary: "your code did not return: an infinite loop?" })
+      const failure = new TestFailure({
+        kind: "cpu-timeout",
+        summary: "your code did not return within the time limit for infinite loops",
+      })
       this.firstError ??= { failure, forLab: currentRun() }
       this.#pending.shift()
       this.#endlessLoops++

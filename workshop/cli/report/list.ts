@@ -30,6 +30,7 @@ export function formatGroups(record: RunRecord, from = 0): readonly string[] {
   const hasRequiredTests = !tests.every(showsOptional)
   const canWait = (test: TestOutcome): boolean => {
     if (!test.failure || !showsOptional(test) || !hasRequiredTests || selection.only.includes(test.id)) return false
+    if (isUndecided(test.failure)) return false
     return !isWrong(test) || !countsIfWrong(outcome, test)
   }
 
@@ -46,7 +47,7 @@ export function formatGroups(record: RunRecord, from = 0): readonly string[] {
   const isOnlyCounted = (group: readonly TestOutcome[]): boolean =>
     groups.length > 1 && group.every(({ failure }) => failure?.kind === "not-written")
 
-  const formatResults = (group: readonly TestOutcome[], isOptional: boolean): readonly string[] => {
+  const formatTests = (group: readonly TestOutcome[], isOptional: boolean): readonly string[] => {
     if (group.length === 0) return []
 
     if (isOnlyCounted(group)) {
@@ -77,7 +78,7 @@ export function formatGroups(record: RunRecord, from = 0): readonly string[] {
 
     const ran = group.filter((test) => !isSkipped(test))
     const listed = isOnlyCounted(ran) ? ran : ran.filter((test) => !isSpoiler(test))
-    const lines = [heading, ...formatResults(listed, isOptional)]
+    const lines = [heading, ...formatTests(listed, isOptional)]
     if (listed.length < ran.length) {
       lines.push(`  ${icon.todo} ${count(ran.length - listed.length, "test")}: shown after an experiment`)
     }

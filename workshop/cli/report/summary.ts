@@ -1,9 +1,9 @@
 /**
- * Formats the summary of a run, which fits on one screen: the tests whose results have changed, the first failure, what
- * that test printed, and the progress.
+ * Formats the summary of a run: the tests whose results have changed, what the first failing test printed, its failure,
+ * and the progress.
  */
 import { countPassed } from "../../course/required.ts"
-import { block, gap, linesOf, type Block } from "../../lib/text/fit.ts"
+import { linesOf } from "../../lib/text/lines.ts"
 import {
   bold,
   clip,
@@ -11,6 +11,7 @@ import {
   count,
   cyan,
   dim,
+  formatList,
   formatSome,
   green,
   icon,
@@ -18,15 +19,16 @@ import {
   yellow,
   wrap,
 } from "../../lib/text/style.ts"
-import { doesNotLoad, isWrong, splitOutcome, type TestOutcome } from "../../test-runner/run/outcome.ts"
-import { type TypeProblem, explains } from "../../test-runner/compile/type-problems.ts"
-import { formatShare, formatSkipped, formatSummary } from "./report.ts"
-import { failureBlocks } from "./failure.ts"
+import { doesNotLoad, isWrong, passes, splitOutcome, type TestOutcome } from "../../test-runner/run/outcome.ts"
+import { type TypeProblem, isRelevantTo } from "../../test-runner/compile/type-problems.ts"
+import { formatShare, formatNotRun, formatSummary } from "./report.ts"
+import { formatFailure, type RuleStyle } from "./failure.ts"
 import type { TestOutput, RunRecord } from "../../test-runner/run-record.ts"
 import { stateInModules } from "../../test-runner/diagnosis/module-state.ts"
 import { projectsInUse } from "../../test-runner/progress/project-fallbacks.ts"
 import { isUndecided, type TestInfo } from "../../test-runner/suite/protocol.ts"
 import { formatLocation } from "../../lib/location.ts"
+import { formatProjects } from "../../course/stages.ts"
 
 /** The failure to show, if there is one that the student can fix now. */
 export function firstFailure({ next }: RunRecord): TestOutcome | undefined {
@@ -36,39 +38,43 @@ export function firstFailure({ next }: RunRecord): TestOutcome | undefined {
 /** Whether to list all type errors, or else how the student can ask for them. */
 type TypeErrors = "all" | "press f" | "add --types"
 
-/**
- * Returns the blocks of the summary. The last one is the progress bar.
- * @param maxPrinted  the most lines of the student's output to show
- */
-export function summaryBlocks(record: RunRecord, maxPrinted: number, types: TypeErrors): readonly Block[] {
+export interface SummaryStyle {
+  readonly rules: RuleStyle
+  readonly types: TypeErrors
+  /** False if what the student's code has printed is on the screen already. */
+  readonly showsOutput: boolean
+}
+
+/** Returns the lines of the summary. The failure comes after the output, so that it is the last to scroll away. */
+export function formatResults(record: RunRecord, { rules, types, showsOutput }: SummaryStyle): readonly string[] {
   const { outcome } = record
   const first = firstFailure(record)
-  const failure = first ? failureBlocks(first, outcome) : remarkBlocks(record)
-  const failureSection = withGap([...failure, ...printedBlocks(record, first, maxPrinted)])
-  if (doesNotLoad(outcome)) return failureSection
+  const output = showsOutput ? formatOutput(record, first) : []
+  const failure = first ? formatFailure(first, outcome, rules) : formatRemarks(record)
+  if (doesNotLoad(outcome)) return withGap([...failure, ...output])
 
-  const warnings = [...sharedStateBlocks(record), ...typeBlocks(record, types)]
-  return [...withGap(changeBlocks(record)), ...failureSection, ...withGap(warnings), progressBlock(record)]
+  const findings = describeFindings(record).flatMap((text) => `${yellow("!")} ${wrap(text, 2)}`.split("\n"))
+  const sections = [formatChanges(record), output, failure, [...findings, ...formatTypeErrors(record, types)]]
+  return [...sections.flatMap(withGap), ...formatProgress(record)]
 }
 
-/** Like `summaryBlocks`, but with a notice in place of the first failure and all that is about it. */
-export function summaryWithNotice(record: RunRecord, notice: readonly string[]): readonly Block[] {
-  return [...withGap(changeBlocks(record)), ...(notice.length > 0 ? [block(notice), gap] : []), progressBlock(record)]
+/** Like `formatResults`, but with a notice in place of the first failure and all that is about it. */
+export function formatResultsWithNotice(record: RunRecord, notice: readonly string[]): readonly string[] {
+  return [...withGap(formatChanges(record)), ...withGap(notice), ...formatProgress(record)]
 }
 
-function progressBlock(record: RunRecord): Block {
-  if (!record.isOver) return block([dim(clip(formatRunning(record), columns() - 1))])
-  return block([...formatSkipped(record), formatProgressBar(record)])
+function formatProgress(record: RunRecord): readonly string[] {
+  if (!record.isOver) return [dim(clip(formatRunning(record), columns() - 1))]
+  return [...formatNotRun(record), formatProgressBar(record)]
 }
 
-const withGap = (section: readonly Block[]): readonly Block[] => (section.length > 0 ? [...section, gap] : [])
+const withGap = (section: readonly string[]): readonly string[] => (section.length > 0 ? [...section, ""] : [])
 
-function remarkBlocks({ outcome }: RunRecord): readonly Block[] {
-  const remarks = outcome.tests.flatMap(({ remark }) => remark ?? [])
-  return remarks.map((remark) => block(wrap(remark, 0).split("\n")))
+function formatRemarks({ outcome }: RunRecord): readonly string[] {
+  return outcome.tests.flatMap(({ remark }) => (remark === undefined ? [] : wrap(remark, 0).split("\n")))
 }
 
-function changeBlocks(record: RunRecord): readonly Block[] {
+function formatChanges(record: RunRecord): readonly string[] {
   const { outcome, passedBefore } = record
   if (!passedBefore) return []
 
@@ -77,12 +83,7 @@ function changeBlocks(record: RunRecord): readonly Block[] {
 
   const goodNews = `${icon.pass} ${green(describeTests(record, fixed, "passes now", "pass now"))}`
   const badNews = `${icon.fail} ${red(describeTests(record, broken, "no longer passes", "no longer pass"))}`
-
-  // On a small screen, the failure's evidence matters more than the good news.
-  const blocks: Block[] = []
-  if (fixed.length > 0) blocks.push(block([goodNews], { minLines: 0, weight: 0.8 }))
-  if (broken.length > 0) blocks.push(block([badNews]))
-  return blocks
+  return [...(fixed.length > 0 ? [goodNews] : []), ...(broken.length > 0 ? [badNews] : [])]
 }
 
 function describeTests(record: RunRecord, tests: readonly TestOutcome[], singular: string, plural: string): string {
@@ -97,79 +98,72 @@ const formatTitle = ({ isSpoiler }: RunRecord, test: TestInfo): string => (isSpo
 
 const sizeOf = ({ lines, leftOut }: TestOutput): number => lines.length + leftOut
 
-/** The output of the test that failed, or else of the first test that has any. */
-function printedBlocks(
-  { tests, printed, outcome }: RunRecord,
-  first: TestOutcome | undefined,
-  maxLines: number,
-): readonly Block[] {
+/** How many lines are shown of what another test than the failing one has printed. */
+const maxUnrelatedLines = 10
+
+/** The output of the test that failed, or else the beginning of the first output of any test. */
+function formatOutput({ tests, printed, outcome }: RunRecord, first: TestOutcome | undefined): readonly string[] {
   const { id = "" } = [first, ...tests].find((test) => test && printed.has(test.id)) ?? {}
   const output = printed.get(id)
-  if (!output || maxLines === 0) return []
+  if (!output) return []
 
   // If the files do not load, all other tests have only printed the same compile errors.
   const others = doesNotLoad(outcome) ? [] : [...printed.values()].filter((other) => other !== output)
   const elsewhere = others.reduce((sum, other) => sum + sizeOf(other), 0)
+  const shown = id === first?.id || doesNotLoad(outcome) ? output.lines : output.lines.slice(0, maxUnrelatedLines)
 
-  // The last lines are closest to the failure. If they were not kept, or come from a compiler, the first ones are best.
-  const end = output.leftOut === 0 && !doesNotLoad(outcome) ? "last" : "first"
-  const rows = output.lines.flatMap((line, number) => linesOf(line, columns() - 4).map((text) => ({ text, number })))
+  const notes: string[] = []
+  if (shown.length < sizeOf(output)) notes.push(`first ${shown.length} of ${count(sizeOf(output), "line")}`)
+  if (elsewhere > 0) notes.push(`${elsewhere.toLocaleString("en-US")} more elsewhere`)
 
-  const shortenedTo = (size: number): readonly string[] => {
-    const room = size - 1 // one line is for the heading
-    const shown = end === "last" ? rows.slice(Math.max(0, rows.length - room)) : rows.slice(0, room)
-    const lines = new Set(shown.map(({ number }) => number)).size
-
-    const notes: string[] = []
-    if (lines < sizeOf(output)) notes.push(`${end} ${lines} of ${count(sizeOf(output), "line")}`)
-    if (elsewhere > 0) notes.push(`${elsewhere.toLocaleString("en-US")} more elsewhere`)
-
-    const suffix = notes.length === 0 ? "" : ` (${notes.join("; ")})`
-    const heading = `│ printed in ${id}${suffix}:`
-    return [dim(heading), ...shown.map(({ text }) => `${dim("│")}   ${text}`)]
-  }
-
-  return [{ size: 1 + Math.min(rows.length, maxLines), minLines: 3, weight: 2, shortenedTo }]
+  const suffix = notes.length === 0 ? "" : ` (${notes.join("; ")})`
+  const rows = shown.flatMap((line) => linesOf(line, columns() - 4))
+  return [dim(`│ printed in ${id}${suffix}:`), ...rows.map((row) => `${dim("│")}   ${row}`)]
 }
 
-function sharedStateBlocks(record: RunRecord): readonly Block[] {
-  const warning = describeSharedState(record)
-  return warning === undefined ? [] : [block(`${yellow("!")} ${wrap(warning, 2)}`.split("\n"))]
+/** What has come of running the first failure again: see `test-runner/diagnosis/examine.ts`. */
+export function describeFindings(record: RunRecord): readonly string[] {
+  return [...describePassingOnReference(record), ...describePassingAlone(record)]
 }
 
-/** Warns about tests that fail in the suite but pass alone, if there are any. */
-export function describeSharedState(record: RunRecord): string | undefined {
+function describePassingOnReference(record: RunRecord): readonly string[] {
+  const test = firstFailure(record)
+  if (!test?.passesOnReferenceOf) return []
+  return [`${test.id} passes with the reference solution in place of your ${formatProjects(test.passesOnReferenceOf)}.`]
+}
+
+function describePassingAlone(record: RunRecord): readonly string[] {
   const { stage, subject, tests } = record.outcome
   const shown = firstFailure(record)?.id
   const ids = tests.filter(({ passesAlone }) => passesAlone).map(({ id }) => id)
-  if (ids.length === 0) return undefined
+  if (ids.length === 0) return []
 
   const shownFirst = ids.toSorted((a, b) => Number(b === shown) - Number(a === shown))
-  const variables =
-    subject === "mine" ? [stage, ...projectsInUse(stage)].flatMap((project) => stateInModules(project)) : []
-  const names = variables.slice(0, 2).map(({ name, location }) => `\`${name}\` at ${formatLocation(location)}`)
-  const ending = names.length > 0 ? `: see ${names.join(" and ")}` : "."
+  const finding = `${formatSome(shownFirst)} failed here, but passed alone, on a freshly loaded copy of your files.`
 
-  return (
-    `${formatSome(shownFirst)} ${ids.length === 1 ? "fails here, but passes" : "fail here, but pass"} alone. ` +
-    `Your module seems to keep state between tests, in a variable outside any function${ending}`
-  )
+  const projects = subject === "mine" && tests.length > 1 ? [stage, ...projectsInUse(stage)] : []
+  const variables = projects.flatMap((project) => stateInModules(project))
+  if (variables.length === 0) return [finding]
+
+  const names = variables.map(({ name, location }) => `\`${name}\` at ${formatLocation(location)}`)
+  return [`${finding} A variable outside any function keeps its value between tests. You have ${formatList(names)}.`]
 }
 
 /**
- * Formats the type errors. They are only counted, in one line, because code with type errors may well pass its tests.
- * They are listed if the student asks for that, or if they seem to explain the failure.
+ * Formats the type errors. They are counted in one line, because code with type errors may well pass its tests. Beside
+ * a failure, those that are also wrong at run time are listed.
  */
-function typeBlocks(record: RunRecord, types: TypeErrors): readonly Block[] {
+function formatTypeErrors(record: RunRecord, types: TypeErrors): readonly string[] {
   const { typeProblems } = record
   const { failure } = firstFailure(record) ?? {}
   if (typeProblems.length === 0) return []
-  if (types === "all") return [block(formatTypeProblems(typeProblems))]
+  if (types === "all") return formatTypeProblems(typeProblems)
 
-  const causes = typeProblems.filter((problem) => failure && explains(problem, failure)).slice(0, 2)
-  const note = causes.length > 0 ? ". This may be the cause:" : "; the tests run all the same"
-  const title = `${yellow("!")} ${count(typeProblems.length, "type error")} (${types} for a list)${note}`
-  return [block([title, ...causes.flatMap(formatTypeProblem)], { minLines: 3 })]
+  const listed = typeProblems.filter((problem) => failure && isRelevantTo(problem, failure))
+  const total = `${yellow("!")} ${count(typeProblems.length, "type error")} (${types} for a list)`
+  if (listed.length === 0) return [`${total}; the tests run all the same`]
+  if (listed.length === typeProblems.length) return formatTypeProblems(listed)
+  return [`${total}, including:`, ...listed.flatMap(formatTypeProblem)]
 }
 
 export function formatTypeProblems(problems: readonly TypeProblem[]): readonly string[] {
@@ -213,6 +207,8 @@ export function formatRunning(record: RunRecord): string {
     const seconds = Math.floor((performance.now() - since) / 1000)
     const duration = seconds > 0 ? ` for ${seconds} s` : ""
     text += ` · running ${test.id}${duration}${formatTitle(record, test)}`
+  } else if (decided.size === tests.length && !passes(record.outcome) && failed > 0) {
+    text += " · examining the first failure"
   }
 
   return text

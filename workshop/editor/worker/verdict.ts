@@ -1,10 +1,10 @@
 /** Turns a run of the tests into the data that the page shows. The terminal's own functions make every choice. */
 import type { Spoilers } from "../../cli/commands/learn/spoilers.ts"
-import { describeFunctionsRun } from "../../cli/report/functions-run.ts"
+import { evidenceOf } from "../../cli/report/evidence.ts"
 import { inGroups } from "../../cli/report/list.ts"
-import { formatSummary, hasRunForLab, suspectProject } from "../../cli/report/report.ts"
+import { formatSummary, hasRunForLab } from "../../cli/report/report.ts"
 import type { RunRecord } from "../../test-runner/run-record.ts"
-import { describeSharedState, firstFailure } from "../../cli/report/summary.ts"
+import { describeFindings, firstFailure } from "../../cli/report/summary.ts"
 import { hintsFor } from "../../course/page-order.ts"
 import { groupOf, isOptional } from "../../course/required.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
@@ -42,7 +42,7 @@ export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: read
     undecided: firstUndecided(record),
     isDone: isOver && passes(outcome),
     doneProjects: editorStages.filter(isDone).map(({ n }) => n),
-    notes: [...whoseCode, describeSharedState(record)].filter((note) => note !== undefined),
+    notes: [...whoseCode, ...describeFindings(record)],
   }
 }
 
@@ -79,9 +79,9 @@ function describeFailure(record: RunRecord, test: TestOutcome, spoilers: Spoiler
     failure,
     doesNotLoad: isLoadFailure,
     rules: numbers.flatMap((n) => spec.rules.filter(({ number }) => number === n)).map(toShownRule),
-    ran: isWrong(test) ? describeFunctionsRun(outcome, test).map(({ text }) => text) : [],
+    evidence: evidenceOf(test),
     location: locationToFix(outcome, test),
-    suspectProject: suspectProject(record, test)?.n,
+    passesOnReference: test.passesOnReferenceOf !== undefined,
     hints: hintsFor(spec, { id, rules: numbers }),
     printed: record.printed.get(id)?.lines ?? [],
     hasRunForLab: hasRunForLab(test),

@@ -19,14 +19,17 @@ export class Screen {
     return this.isTerminal ? process.stdout.rows || 24 : Infinity
   }
 
-  /** Shows up to `height` lines. A line that is too long is truncated, so that the others do not move. */
+  /**
+   * Shows a frame. If it has more than `height` lines, the terminal scrolls, and keeps the first ones above the screen.
+   * A line that is too long is truncated, so that the others do not move.
+   */
   draw(lines: readonly string[]): void {
     if (!this.isTerminal) {
       print(`${lines.join("\n")}\n`)
       return
     }
 
-    const rows = lines.slice(0, this.height).map((line) => clearLine + line)
+    const rows = lines.map((line) => clearLine + line)
     const frame = `${home}${noWrapping}${rows.join("\r\n")}${wrapping}${clearBelow}`
 
     // A frame that stays the same is not drawn again, so that its text can be selected.

@@ -3,12 +3,13 @@ import { consensusStage, electionStage, parseStage, replicationStage } from "../
 import type { CodeOwner } from "../../course/whose.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { formatLocationToFix, locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
+import { locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
 import { fullEffort } from "../../test-runner/effort.ts"
 import { brokenRules, type SuiteOutcome, type TestOutcome } from "../../test-runner/run/outcome.ts"
 import { TestSession } from "../../test-runner/test-session.ts"
 import type { Failure } from "../../test-runner/suite/protocol.ts"
 import type { RecordedRun, TestRun, TestRunFailure } from "./test-run.ts"
+import { formatLocation } from "../../lib/location.ts"
 
 /** The options of `workshop test` that decide how a test runs, with the same defaults. */
 interface RecordOptions {
@@ -78,6 +79,6 @@ function explainMissingRun({ id, failure }: TestOutcome, printed: string): Usage
 
 function describeFailure(outcome: SuiteOutcome, test: TestOutcome, failure: Failure, root: string): TestRunFailure {
   const { summary, valueName, compared = valueName, expected, got, advice } = failure
-  const location = formatLocationToFix(locationToFix(outcome, test, root))
+  const location = formatLocation(locationToFix(outcome, test, root))
   return { summary, compared, expected, got, advice, rules: brokenRules(outcome, test), location }
 }

@@ -45,5 +45,5 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
 
 function locate(name: string, stage: Stage, code: StudentCode): Required<Location> | undefined {
   if (helpers.has(name)) return helpers.get(name) === stage ? code.findTopLevel(name) : undefined
-  return code.findPart(name)?.declaration
+  return code.findPart(name)
 }

@@ -33,7 +33,7 @@ export async function findUnmatched(text: string): Promise<UnmatchedBracket | un
     const innermost = open.at(-1)
     const looksExtra = isCloser(token) && (!innermost || (token.beginsLine && token.indent > innermost.indent))
     if (missingClosers < 0 && looksExtra) {
-      return { line: token.line, advice: `the ${token.text} in this line seems to close nothing` }
+      return { line: token.line, advice: `by its indentation, the ${token.text} in this line closes nothing` }
     }
 
     if (innermost && isOutside(token, innermost)) suspect ??= innermost
@@ -47,7 +47,7 @@ export async function findUnmatched(text: string): Promise<UnmatchedBracket | un
   if (!suspect) return undefined
   return {
     line: suspect.line,
-    advice: `the ${suspect.text} in this line seems to lack its ${closers[suspect.text] ?? ""}`,
+    advice: `by the indentation, the ${suspect.text} in this line lacks its ${closers[suspect.text] ?? ""}`,
   }
 }
 

@@ -1,4 +1,4 @@
-/** Describes a type error, and judges whether it explains a failed test. */
+/** Describes a type error, and decides whether to show it beside a failed test. */
 import { isSameLocation } from "../../lib/location.ts"
 import type { Failure } from "../suite/protocol.ts"
 
@@ -30,8 +30,8 @@ const runtimeErrorCodes = [
 /** TypeScript's error codes for a value of the wrong type, or a property that does not exist. */
 const typeMismatchCodes = ["TS2322", "TS2739", "TS2740", "TS2741", "TS2339"]
 
-/** Whether a type error is a likely cause of a failure. */
-export function explains({ file, line, code }: TypeProblem, { kind, location, thrownAt }: Failure): boolean {
+/** Whether a type error is in the line that threw, or is of a kind that changes what the code does. */
+export function isRelevantTo({ file, line, code }: TypeProblem, { kind, location, thrownAt }: Failure): boolean {
   if (kind === "not-written") return false
   const isWhereItThrew = [location, thrownAt].some((location) => isSameLocation({ file, line }, location))
   return (

@@ -15,8 +15,6 @@ import { hasIdentifier } from "../../lib/tokens.ts"
 
 export interface StudentFunction extends Pick<NamedFunction, "name" | "isTopLevel" | "part" | "mentions"> {
   readonly location: Location
-  /** The location of the top-level function that contains it, such as the one that returns an object of methods. */
-  readonly outer: Location | undefined
   /** The numbers of its probes. The first of them runs whenever the function does. */
   readonly probes: readonly number[]
   /** Whether nothing refers to it, so that it can never run. */
@@ -52,14 +50,12 @@ export function instrumentProject(stage: Stage, sourceRoot: string): Instrumente
     const namesInFile = descendantsOf(program).flatMap((node) => (node.type === "Identifier" ? nameOf(node) : []))
     const otherTexts = files.filter((other) => other.file !== file).map((other) => other.text)
     for (const each of named) {
-      const outer = named.find(({ start, end }) => start < each.start && each.end <= end)
       functions.push({
         name: each.name,
         isTopLevel: each.isTopLevel,
         part: each.part,
         mentions: each.mentions,
         location: { file, line: each.line },
-        outer: outer && { file, line: outer.line },
         probes: probes.filter(({ owner }) => owner === each).map(({ number }) => number),
         isUnused: each.isTopLevel && !isMentioned(each.name, namesInFile, otherTexts),
       })

@@ -1,6 +1,7 @@
 /**
- * Instruments a file for code coverage: every branch gets a probe, which is a call that records that the branch has
- * run. V8 can measure coverage without probes, but it is far too slow to be asked after each of a suite's steps.
+ * Instruments a file for code coverage: the body of every function and loop gets a probe, which is a call that records
+ * that it has run. V8 can measure coverage without probes, but it is far too slow to be asked after each of a suite's
+ * steps.
  */
 import type { AnyNode, Program } from "acorn"
 import { probeName } from "../suite/protocol.ts"
@@ -25,19 +26,17 @@ export function insertProbes(text: string, program: Program, first: number): Pro
   }
 
   const visit = (parent: AnyNode): void => {
-    const branches = branchesOf(parent)
-    const resumptions = resumptionsIn(parent)
+    const body = isFunction(parent) || isLoop(parent) ? parent.body : undefined
 
     for (const node of childrenOf(parent).toSorted((a, b) => a.start - b.start)) {
-      const isBranch = branches.includes(node)
       let closing = ""
 
-      if (isBranch || resumptions.includes(node)) {
+      if (node === body) {
         // A server that a test starts as a program has no recorder, so the call is optional.
         const probe = `globalThis.${probeName}?.(${first + offsets.length})`
         offsets.push(node.start)
 
-        const insertion = isBranch ? wrapping(node, probe) : prefixing(node, probe)
+        const insertion = wrapping(node, probe)
         insert(insertion.at, insertion.opening)
         closing = insertion.closing
       }
@@ -52,26 +51,6 @@ export function insertProbes(text: string, program: Program, first: number): Pro
 
   visit(program)
   return { text: probed + text.slice(copied), offsets }
-}
-
-/** The children of a node that may or may not run when the node does. */
-function branchesOf(node: AnyNode): readonly (AnyNode | null | undefined)[] {
-  if (isFunction(node) || isLoop(node) || node.type === "CatchClause") return [node.body]
-  if (node.type === "IfStatement" || node.type === "ConditionalExpression") return [node.consequent, node.alternate]
-  return node.type === "LogicalExpression" ? [node.right] : []
-}
-
-/**
- * The statements at which a block goes on after an `if` or a loop that may have returned, and the start of a `case`.
- */
-function resumptionsIn(node: AnyNode): readonly AnyNode[] {
-  if (node.type === "SwitchCase") return node.consequent.slice(0, 1)
-  if (node.type !== "BlockStatement") return []
-
-  return node.body.filter((_, i) => {
-    const previous = node.body[i - 1]
-    return previous !== undefined && (previous.type === "IfStatement" || isLoop(previous))
-  })
 }
 
 const statementsWithExpression: readonly string[] = [
@@ -102,5 +81,3 @@ function wrapping({ type, start }: AnyNode, probe: string): Insertion {
   }
   return { at: start, opening: `(${probe},`, closing: ")" }
 }
-
-const prefixing = ({ start }: AnyNode, probe: string): Insertion => ({ at: start, opening: `${probe};`, closing: "" })

@@ -37,8 +37,6 @@ export type SuiteReport =
       readonly ran: string
       readonly failure: Failure | undefined
       readonly remark: string | undefined
-      /** The guards, handlers and triggers that acted in the test. */
-      readonly acted: readonly string[]
       /** The probes that ran in the test: see `../coverage/`. */
       readonly probes: readonly number[]
       readonly recorded: SerializedRun | undefined

@@ -2,7 +2,7 @@
 import { format } from "#host/values"
 import type { Location } from "../../lib/location.ts"
 import { assertEqual } from "../suite/assert.ts"
-import { partsThatActed, probesThatRan } from "../suite/call-trace.ts"
+import { probesThatRan } from "../suite/call-trace.ts"
 import { running } from "../suite/calls.ts"
 import { toTestFailure } from "../suite/failure.ts"
 import { loadProject, withBuildFor } from "../suite/load-project.ts"
@@ -53,7 +53,6 @@ export async function runTask(id: string): Promise<Omit<TestReport, "clean">> {
     ran: id,
     failure,
     remark: running.test.remark,
-    acted: textsIn(partsThatActed()),
     probes: numbersIn(probesThatRan()),
     recorded: isRecording() ? serializeRun(failure) : undefined,
     ms,
@@ -83,7 +82,7 @@ async function run(id: string): Promise<Failure | undefined> {
     }
     const hasPrintedMuch = Math.min(printed.count, printed.limit) >= 10 * maxPrinted
     if (failure.kind !== "cpu-timeout" || !hasPrintedMuch) return failure
-    return { ...failure, summary: `${failure.summary} It printed ${printed.count} times, which also takes time.` }
+    return { ...failure, summary: `${failure.summary} (It printed ${printed.count} times, which also takes time.)` }
   }
 }
 
@@ -92,8 +91,19 @@ async function run(id: string): Promise<Failure | undefined> {
  * have put other values there, and if the failure were lost, the test would count as passed.
  */
 function plainPartsOf(failure: Failure): Partial<Failure> {
-  const { project, linesBelowId, rules, callTrace, isCutShort, isGenerated, hasRun, location, thrownAt, ...texts } =
-    failure
+  const {
+    project,
+    linesBelowId,
+    rules,
+    callTrace,
+    faultyParts,
+    isCutShort,
+    isGenerated,
+    hasRun,
+    location,
+    thrownAt,
+    ...texts
+  } = failure
   const parts: [string, unknown][] = Object.entries(texts).filter(([, text]) => typeof text === "string")
   if (typeof project === "number") parts.push(["project", project])
   if (typeof linesBelowId === "number") parts.push(["linesBelowId", linesBelowId])
@@ -103,6 +113,7 @@ function plainPartsOf(failure: Failure): Partial<Failure> {
   if (hasRun === true) parts.push(["hasRun", true])
   if (location) parts.push(["location", plainLocation(location)])
   if (thrownAt) parts.push(["thrownAt", plainLocation(thrownAt)])
+  if (faultyParts) parts.push(["faultyParts", textsIn(faultyParts)])
   if (callTrace) parts.push(["callTrace", plainCallTrace(callTrace)])
   return Object.fromEntries(parts)
 }

@@ -12,14 +12,16 @@ export interface TestOutcome extends TestInfo {
   readonly failure: Failure | undefined
   /** Something that the test has measured, as a sentence. */
   readonly remark?: string | undefined
-  /** The guards, handlers and triggers that acted in it, by their names in `because`. */
-  readonly acted?: readonly string[]
   /** If the run measures coverage: all of the student's functions, and the probes that ran in this test. */
   readonly coverage?: { readonly functions: readonly StudentFunction[]; readonly probes: readonly number[] } | undefined
   /** One of the test's runs, if the lab has asked for it. */
   readonly recorded?: SerializedRun
-  /** Whether it is known to fail only after other tests: see `alone.ts`. */
+  /** Whether it has run again because it is the failure to show: see `../diagnosis/examine.ts`. */
+  readonly isExamined?: boolean
+  /** Whether it has passed when it ran again, on a fresh copy of the project. */
   readonly passesAlone?: boolean
+  /** The student's earlier projects, if it has passed with the reference solutions in their place. */
+  readonly passesOnReferenceOf?: readonly Stage[] | undefined
 }
 
 /** The result of running a suite, or part of it. */
@@ -79,23 +81,27 @@ export function countsIfWrong({ stage, subject }: SuiteOutcome, { rules }: TestO
  * that has been begun comes first.
  */
 export function nextToFix(outcome: SuiteOutcome): TestOutcome | undefined {
+  // This one was chosen before. What has been found out about it since must not change the choice.
+  const examined = outcome.tests.find(({ isExamined }) => isExamined)
+  if (examined) return examined
+
   const { required, optional } = splitOutcome(outcome)
 
   const begun = new Set(failuresOf(outcome).map(groupOf))
   const inBegunParts = optional.filter((test) => begun.has(groupOf(test)) && countsIfWrong(outcome, test))
   return (
-    mostInformativeFailure(outcome, required) ??
-    mostInformativeFailure(outcome, inBegunParts) ??
-    mostInformativeFailure(outcome, optional) ??
-    failuresOf(outcome)[0]
+    firstFailureAmong(outcome, required) ??
+    required.find((test) => isUndecided(test.failure) && !isSkipped(test)) ??
+    firstFailureAmong(outcome, inBegunParts) ??
+    firstFailureAmong(outcome, passes(outcome) ? optional : [])
   )
 }
 
 /**
- * Of these tests, the failure that best explains a mistake. It comes from the earliest lesson step that has a failure,
- * because the tests of later steps fail anyway until the student gets there.
+ * Of these tests, the simplest failure of the earliest lesson step that has any.
+ * The tests of later steps fail anyway until the student gets there.
  */
-function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutcome[]): TestOutcome | undefined {
+function firstFailureAmong(outcome: SuiteOutcome, tests: readonly TestOutcome[]): TestOutcome | undefined {
   const decided = tests.filter(({ failure }) => failure && !isUndecided(failure))
   const withSteps = decided.map((test) => withLessonStep(outcome, test))
 
@@ -105,7 +111,7 @@ function mostInformativeFailure(outcome: SuiteOutcome, tests: readonly TestOutco
 
   const [first] = ordered
   if (!first || !isWrong(first)) return first
-  return clearestOf(outcome, ordered.filter(isWrong))
+  return simplestOf(outcome, ordered.filter(isWrong))
 }
 
 /**
@@ -131,33 +137,18 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
   return { ...ordered, test, lessonStep }
 }
 
-/** A student can follow a scenario of this many lines, and read this many rules. */
-const easyToRead = { lines: 12, rules: 2 }
-
 /**
- * Returns the failure that is easiest to understand. Each of the criteria below counts only among the failures that are
- * equal by those before it, and the order of the page decides among the rest.
+ * A suite begins each step with its simplest tests, so this is the first of the failed tests, with two exceptions.
+ * @param failed  in the order of the page
  */
-function clearestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
-  const hasValue = ({ failure }: TestOutcome): boolean =>
-    failure?.kind !== "wait-timeout" && failure?.kind !== "deadlock"
+function simplestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
   const isHandWritten = ({ failure }: TestOutcome): boolean => failure?.isGenerated !== true
-  const isShort = ({ failure }: TestOutcome): boolean =>
-    (failure?.scenario ?? "").split("\n").length <= easyToRead.lines
-
-  const hasFewRules = (test: TestOutcome): boolean => {
-    // A long run can fail for many reasons, whichever rules its test cites.
-    const areCertain = isShort(test) || test.failure?.rules !== undefined
-    return areCertain && brokenRules(outcome, test).length <= easyToRead.rules
-  }
 
   // Many tests check every step against all rules. The title of one that has come across the mistake by accident would
   // lead the student astray.
   const isOnTopic = (test: TestOutcome): boolean => brokenRules(outcome, test).some((rule) => test.rules.includes(rule))
 
-  let clearest = failed
-  for (const isClear of [hasValue, isHandWritten, isShort, hasFewRules, isOnTopic]) clearest = prefer(clearest, isClear)
-  return clearest[0]
+  return prefer(prefer(failed, isHandWritten), isOnTopic)[0]
 }
 
 /**

@@ -3,7 +3,7 @@
  * results.
  */
 import { canMeasureTime } from "#host/processes"
-import { categoryOf } from "../../course/required.ts"
+import { categoryOf, groupOf, isOptional } from "../../course/required.ts"
 import { specOf } from "../../course/spec.ts"
 import { memoize } from "../../lib/memoize.ts"
 import type { TestInfo, Failure, FailureKind, TimeLimits, RunSettings } from "../suite/protocol.ts"
@@ -43,7 +43,7 @@ export interface RunOptions {
   readonly retries?: "all" | "first"
   /**
    * One infinite loop or missing reply may hold up a hundred tests. Once such tests have taken this long together,
-   * the other tests of that category (see `categoryOf`) are left undecided. Default: no limit.
+   * the related tests (see `FailureStats`) are left undecided. Default: no limit.
    */
   readonly maxWastedMs?: number
   /** Whether a failure skips the slow tests of later lesson steps. `select` must then use `inRunningOrder`. */
@@ -74,7 +74,7 @@ const notRun: Failure = {
   isCutShort: true,
 }
 
-/** What has gone wrong so far in one category of tests: see `categoryOf`. */
+/** What has gone wrong so far in the required tests (see `categoryOf`), or in the optional tests of a group. */
 interface FailureStats {
   /** Kinds of timeout that recurred on a retry. Other tests with the same kind of timeout are not retried. */
   readonly confirmedTimeouts: Set<FailureKind>
@@ -263,8 +263,9 @@ export class SuiteRun {
     return categoryOf(specOf(this.#settings.stage), test)
   }
 
+  /** Optional parts are independent of each other, so a timeout in one does not keep the others from being tested. */
   #failureStatsFor(test: TestInfo): FailureStats {
-    return this.#failureStatsIn(this.#categoryOf(test))
+    return this.#failureStatsIn(isOptional(specOf(this.#settings.stage), test) ? groupOf(test) : this.#categoryOf(test))
   }
 
   /**
@@ -280,7 +281,7 @@ export class SuiteRun {
 
     try {
       const ran = await process.run(test.id, (text) => this.#options.onOutput?.(text, test.id))
-      const { ms, leftOut, remark, acted, probes, recorded } = ran
+      const { ms, leftOut, remark, probes, recorded } = ran
       const failure = ran.failure && this.#completed(ran.failure, test)
       const { functions } = this.#options
       const coverage = functions && { functions, probes }
@@ -288,7 +289,7 @@ export class SuiteRun {
 
       if (isSecondRun && failure) this.#failureStatsFor(test).confirmedTimeouts.add(failure.kind)
       if (!isSecondRun && this.#mayBeTimeout(test, ran)) this.#retried.add(test.id)
-      else this.#record({ ...test, failure, remark, acted, coverage, ...(recorded && { recorded }) }, ms)
+      else this.#record({ ...test, failure, remark, coverage, ...(recorded && { recorded }) }, ms)
 
       // A retry has longer limits, which are set on loading. So the process is replaced both before and after it.
       return !this.#retried.has(test.id)

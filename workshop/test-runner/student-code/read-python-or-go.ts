@@ -16,11 +16,14 @@ export function readPythonOrGo(path: string, text: string): SourceFile {
       return captured === undefined ? [] : { text: captured, line: i + 1 }
     })
 
-  const declarations = find(topLevelDeclaration).map(({ text: name, line }, i, all): Declaration => {
-    const next = all[i + 1]
-    const lastLine = next ? next.line - 1 : lines.length
-    return { name, file: path, line, lastLine, scope: "top-level", owner: name, isFunction: true }
-  })
+  const declarations = find(topLevelDeclaration).map(({ text: name, line }): Declaration => ({
+    name,
+    file: path,
+    line,
+    scope: "top-level",
+    owner: name,
+    isFunction: true,
+  }))
 
   const stateVariables = [
     ...find(assignableVariable).map(({ text: name, line }) => ({ name, line, isAssignable: true })),

@@ -35,16 +35,13 @@ export function readTypeScript(path: string, text: string): SourceFile {
 }
 
 function declarationsIn(file: string, program: Program, tables: readonly Table[]): readonly Declaration[] {
-  const listed = new Map<AnyNode, Pick<Declaration, "table" | "part">>()
-  for (const { kind, entries } of tables) {
-    for (const { part, property } of entries) listed.set(property, { table: kind, part })
-  }
+  const entries = tables.flatMap((table) => table.entries)
 
   const declarations: Declaration[] = []
   for (const top of topLevelNodes(program)) {
     const owner = nameOf(declarationAt(top)?.name ?? top)
 
-    for (const node of withoutDestructuring([top, ...descendantsOf(top)])) {
+    for (const node of [top, ...descendantsOf(top)]) {
       const { name, definition } = declarationAt(node) ?? {}
       if (!name) continue
 
@@ -53,24 +50,16 @@ function declarationsIn(file: string, program: Program, tables: readonly Table[]
         name: nameOf(name),
         file,
         line: lineOf(name),
-        lastLine: lastLineOf(node),
         scope: node === top ? "top-level" : innerScope,
         owner,
         isFunction: definition !== undefined && isFunction(definition),
         refersTo: definition?.type === "Identifier" ? definition.name : undefined,
-        ...listed.get(node),
+        part: entries.find(({ property }) => property === node)?.part,
       })
     }
   }
 
   return declarations
-}
-
-/** In `const { size } = queue`, the syntax tree calls `size` a property, although no object gets such a member. */
-function withoutDestructuring(nodes: readonly AnyNode[]): readonly AnyNode[] {
-  const patterns = nodes.filter((node) => node.type === "ObjectPattern")
-  const destructured = new Set<AnyNode>(patterns.flatMap(({ properties }) => properties))
-  return nodes.filter((node) => !destructured.has(node))
 }
 
 function stubAt(node: AnyNode): readonly Note[] {

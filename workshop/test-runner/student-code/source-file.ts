@@ -1,6 +1,5 @@
 /** What the diagnosis and the lab know about a file that a student writes, in any language. */
-import type { Location } from "../../lib/location.ts"
-import type { Table, TableKind } from "./features.ts"
+import type { Table } from "./features.ts"
 
 /** Something that has a name: a function, a class, a variable, or a member of an object or a class. */
 export interface Declaration {
@@ -8,20 +7,15 @@ export interface Declaration {
   readonly file: string
   /** The line of its name. */
   readonly line: number
-  readonly lastLine: number
   readonly scope: "top-level" | "member" | "local"
   /** The name of the top-level declaration that contains it. For a top-level declaration, this is its own name. */
   readonly owner: string
   readonly isFunction: boolean
   /** For a member whose value is only a name, as in `{ vote: onVote }` or `{ vote }`, that name. */
   readonly refersTo?: string | undefined
-  /** For a guard, handler or trigger, the table that lists it. */
-  readonly table?: TableKind | undefined
   /** For a guard, handler or trigger, its name in `because`, such as `election.becomeLeader`. */
   readonly part?: string | undefined
 }
-
-export const locationOf = ({ file, line }: Declaration): Location => ({ file, line })
 
 /** A stub's message or a comment. In a skeleton, these cite the rules that a function is for. */
 export interface Note {

@@ -8,12 +8,6 @@ import { readPythonOrGo } from "./read-python-or-go.ts"
 import { readTypeScript } from "./read-typescript.ts"
 import type { Declaration, SourceFile } from "./source-file.ts"
 
-/** A guard, handler or trigger. */
-export interface Part {
-  readonly declaration: Declaration
-  readonly table: TableKind | undefined
-}
-
 /** The files of one project that are the student's to write. */
 export class StudentCode {
   readonly sourceRoot: string
@@ -42,17 +36,10 @@ export class StudentCode {
     return found.find((each) => each.file === file) ?? found[0]
   }
 
-  /** Finds a method of an object or a class, anywhere inside a top-level declaration. */
-  findMember(owner: Declaration, name: string): Declaration | undefined {
-    const members = this.#withOwnerOf(owner).filter((each) => each.scope === "member" && each.name === name)
-    const definitions = members.map((member) => this.#definitionOf(member))
-    return definitions.find(({ isFunction }) => isFunction) ?? definitions[0]
-  }
-
   /** Finds a guard, handler or trigger by its name in `because`, such as `election.becomeLeader`. */
-  findPart(name: string): Part | undefined {
+  findPart(name: string): Declaration | undefined {
     const entry = this.#declarations.find(({ part }) => part === name)
-    return entry && { declaration: this.#definitionOf(entry), table: entry.table }
+    return entry && this.#definitionOf(entry)
   }
 
   findTable(kind: TableKind): Required<Location> | undefined {

@@ -5,9 +5,6 @@
 import { fieldOf } from "./values/field-of.ts"
 import { probeName, type CallTrace } from "./protocol.ts"
 
-/** The guards, handlers and triggers that have acted in this test, which means that a step listed them in `because`. */
-const actedInTest = new Set<string>()
-
 /** The functions, events and parts that have run since the test began, or since the last `resetCallTrace`. */
 const recent = { called: new Set<string>(), events: new Set<string>(), acted: new Set<string>() }
 
@@ -75,7 +72,6 @@ function probesSince(start: number): readonly number[] {
 
 /** Forgets everything that was recorded. Called at the start of each test. */
 export function startCallTrace(): void {
-  actedInTest.clear()
   began.test = clock
   resetCallTrace()
 }
@@ -113,10 +109,7 @@ export function recordResult(result: unknown): void {
 
   last.result = result
   last.because = because.filter((part) => typeof part === "string")
-  for (const part of last.because) {
-    recent.acted.add(part)
-    actedInTest.add(part)
-  }
+  for (const part of last.because) recent.acted.add(part)
 }
 
 /**
@@ -151,7 +144,5 @@ export function lastCall(): CallTrace {
     probes: probesSince(began.call),
   }
 }
-
-export const partsThatActed = (): readonly string[] => [...actedInTest]
 
 export const probesThatRan = (): readonly number[] => probesSince(began.test)

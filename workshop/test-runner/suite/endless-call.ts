@@ -69,6 +69,6 @@ function causeOf(interruption: Error): Partial<Failure> {
     summary: `the step does not end, because these triggers keep firing: ${firing.join(", ")}`,
     advice: "A trigger runs until it returns undefined, so what it sets must make its own condition false.",
     rules: [],
-    callTrace: { called: [], events: [], acted: firing, probes: [] },
+    faultyParts: firing,
   }
 }

@@ -182,8 +182,8 @@ function toFailure(thrown: unknown, label: string | undefined): Failure {
 
   if (isFromCompose(thrown)) {
     const isEndless = "code" in thrown && thrown.code === "ENDLESS_TRIGGERS"
-    const callTrace = { called: [], events: [], acted: thrown.parts.map(String), probes: [] }
-    return { kind: isEndless ? "cpu-timeout" : "threw", summary: thrown.message, rules: [], callTrace }
+    const faultyParts = thrown.parts.map(String)
+    return { kind: isEndless ? "cpu-timeout" : "threw", summary: thrown.message, rules: [], faultyParts }
   }
 
   const { kind, description } = classifyThrown(thrown)
@@ -195,7 +195,7 @@ function stoppedLoopFailure({ isCertain }: StoppedLoop, label: string | undefine
   const name = label === undefined ? "your code" : `\`${label}\``
   const failure: Failure = {
     kind: "cpu-timeout",
-    summary: `${name} did not return: an infinite loop, or too slow${isCertain ? "" : " for this device"}?`,
+    summary: `${name} did not return within the time limit for infinite loops${isCertain ? "" : " on this device"}`,
     ...(label !== undefined && { functionName: label }),
   }
   return isCertain ? failure : { ...failure, isCutShort: true }
@@ -230,7 +230,7 @@ const maxCallersShown = 3
 
 /**
  * Where an error comes from, such as `projects/04-the-log/index.ts:12`. If it was thrown in an earlier project or in a
- * provided file, the mistake is more likely in the caller, so the caller comes first.
+ * provided file, the caller comes first, since that is the code that the student is working on.
  */
 export function locate(error: Error): Pick<Failure, "at" | "location" | "thrownAt"> | undefined {
   const { sourceRoot, kind, module, stage } = settings()

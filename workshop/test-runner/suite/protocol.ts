@@ -49,7 +49,7 @@ export const probeName = "workshopProbe"
 export interface Failure {
   readonly kind: FailureKind
   readonly summary: string
-  /** What the test did, one step in each line. A small screen shows only its first line and its last ones. */
+  /** What the test did, one step in each line. */
   readonly scenario?: string
   /** If the failure is about one step: the server's state before the step, the event, and what the server did. */
   readonly server?: string
@@ -65,7 +65,7 @@ export interface Failure {
   readonly files?: string
   /** What the code has sent over the network, and the replies. */
   readonly traffic?: string
-  /** A likely cause, if the test can tell one. */
+  /** What the test can tell about the cause. */
   readonly advice?: string
   /** Whether the scenario was generated at random. Such a scenario is harder to follow than a hand-written one. */
   readonly isGenerated?: boolean
@@ -73,12 +73,14 @@ export interface Failure {
   readonly hasRun?: boolean
   /** The location, as it is shown: `location`, and perhaps its callers and `thrownAt`. */
   readonly at?: string
-  /** The line that most likely has the mistake. */
+  /** The innermost line of the student's project on the stack. */
   readonly location?: Location
   /** The line that threw. It differs from `location` if it is in a provided file or in an earlier project. */
   readonly thrownAt?: Location
   /** The function that the failure is about, such as `lastIndex` or `server.close`. */
   readonly functionName?: string
+  /** The guards, handlers and triggers that have returned something invalid, or that never stop firing. */
+  readonly faultyParts?: readonly string[]
   /** The code that ran on the way to the failure. */
   readonly callTrace?: CallTrace
   /**
@@ -93,8 +95,10 @@ export interface Failure {
   readonly linesBelowId?: number
 }
 
+export type Detail = readonly [label: string, text: string]
+
 /** The parts of a failure that a report shows, with their labels. The summary is omitted for a failed comparison. */
-export function detailsOf(failure: Failure): readonly (readonly [label: string, text: string])[] {
+export function detailsOf(failure: Failure): readonly Detail[] {
   const { kind, summary, scenario, server, event, compared, expected, got, files, traffic, advice, at } = failure
   const isComparison = kind === "wrong-result" && (expected ?? got) !== undefined
   const what = isComparison ? undefined : summary
@@ -102,7 +106,7 @@ export function detailsOf(failure: Failure): readonly (readonly [label: string, 
   const acted = event === undefined ? undefined : failure.callTrace?.acted.join(", ") || undefined
   const parts = { scenario, server, event, result, acted, what, compared, expected, got, files, traffic, advice, at }
 
-  const details: [string, string][] = []
+  const details: Detail[] = []
   for (const [label, text] of Object.entries(parts)) {
     if (text !== undefined) details.push([label, text])
   }

@@ -124,8 +124,8 @@ function cpuTimeoutFailure(): Failure {
   const [outer, ...inner] = running.calls
   const name = outer ? `\`${outer.name}\`` : "the test"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
-  const measured = running.test.remark === undefined ? "" : ` ${running.test.remark}`
-  const summary = `${name} did not return${where}: an infinite loop, or too slow?${measured}`
+  const measured = running.test.remark === undefined ? "" : `. ${running.test.remark}`
+  const summary = `${name} did not return within the time limit for infinite loops${where}${measured}`
   return outer ? { kind: "cpu-timeout", summary, functionName: outer.name } : { kind: "cpu-timeout", summary }
 }
 

@@ -9,11 +9,12 @@ import type { Stage } from "../../course/stages.ts"
 import type { TestStatus, Texts, Verdict, WorkerRequest } from "../../editor/protocol.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { subjectFromFiles } from "../../test-runner/compile/code-source.ts"
-import { formatLocationToFix, locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
+import { locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
 import { fullEffort } from "../../test-runner/effort.ts"
 import { brokenRules, doesNotLoad, isWrong, passes, type TestOutcome } from "../../test-runner/run/outcome.ts"
 import { TestSession } from "../../test-runner/test-session.ts"
 import { detailsOf } from "../../test-runner/suite/protocol.ts"
+import { formatLocation } from "../../lib/location.ts"
 
 /** What a student learns from a run. */
 interface ComparedVerdict {
@@ -52,7 +53,7 @@ export async function verdictInNode(stage: Stage, work: Texts): Promise<Compared
       firstFailure: first?.failure && {
         id: first.id,
         rules: doesNotLoad(outcome) ? [] : brokenRules(outcome, first),
-        location: formatLocationToFix(locationToFix(outcome, first, session.subject.sourceRoot)),
+        location: formatLocation(locationToFix(outcome, first, session.subject.sourceRoot)),
         details: detailsOf(first.failure),
       },
     }
@@ -91,7 +92,7 @@ export async function verdictInBrowser(
     firstFailure: first && {
       id: first.id,
       rules: first.rules.map(({ number }) => number),
-      location: formatLocationToFix(first.location),
+      location: formatLocation(first.location),
       details: detailsOf(first.failure),
     },
   }

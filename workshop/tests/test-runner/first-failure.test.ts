@@ -17,19 +17,26 @@ const outcomeOf = (tests: readonly TestOutcome[]): SuiteOutcome => ({ stage, sub
 
 describe("the failure that is shown", () => {
   const shownOf = (...tests: readonly TestOutcome[]) => nextToFix(outcomeOf(tests))?.id
-  const longRun = "a step\n".repeat(20)
 
   test.each<[string, readonly number[], Partial<Failure>]>([
-    ["a timeout", [14], { kind: "wait-timeout" }],
-    ["a long run", [14], { scenario: longRun, rules: [14] }],
     ["a generated scenario", [14], { isGenerated: true }],
     ["a test about another rule", [15], { rules: [14] }],
-    ["a failure of many rules", [9, 14, 15], {}],
   ])("a plain wrong value comes before %s", (_, rules, failure) => {
     expect(shownOf(testOf("7d.1", rules, failure), testOf("7d.2", [14], {}))).toBe("7d.2")
   })
 
-  test("but not before a failure in an earlier step of the page", () => {
+  test.each<[string, readonly number[], Partial<Failure>]>([
+    ["times out", [14], { kind: "wait-timeout" }],
+    ["cites many rules", [9, 14, 15], {}],
+  ])("the step's first test comes before a corner case, even if it %s", (_, rules, failure) => {
+    expect(shownOf(testOf("7d.1", rules, failure), testOf("7d.2", [14], {}))).toBe("7d.1")
+  })
+
+  test("a skipped test is never shown, even before the result that caused the skip has arrived", () => {
+    expect(shownOf(testOf("7g.16", [23], { kind: "skipped", isCutShort: true }))).toBeUndefined()
+  })
+
+  test("an earlier step of the page comes first", () => {
     expect(shownOf(testOf("7a.1", [1], { kind: "wait-timeout" }), testOf("7d.2", [14], {}))).toBe("7a.1")
   })
 
@@ -48,65 +55,34 @@ describe("the failure that is shown", () => {
 
 describe("the location", () => {
   const file = "projects/07-leader-election/index.ts"
-
-  /**
-   * A student's project 7 in which no function has the skeleton's name, except the handlers, which are named for their
-   * events.
-   */
-  const renamed = `export const election = {
-  name: "voting",
-  guards: {
-    stepDown: (node, event) => undefined,
-    dropOld(node, event) {
-    },
-  },
-  handlers: {
-    RequestVote: answerCandidate,
-    RequestVoteResponse: (node, message) => undefined,
-  },
-  triggers: { win },
+  const text = `export const election = { name: "voting", triggers: { win, lose } }
+function win(node) {
+  return node.votes.length
 }
-function answerCandidate(node, message) {
-}
-const win = (node) => undefined`
+function lose(node) {
+  throw new Error("somebody else has made a mistake")
+}`
 
-  const { sourceRoot } = subjectFromFiles("mine", stage, new Map([[file, renamed]]))
+  const { sourceRoot } = subjectFromFiles("mine", stage, new Map([[file, text]]))
 
-  const passing = [
-    { ...testOf("7a.1", [1]), acted: ["voting.stepDown"] },
-    { ...testOf("7a.5", [3]), acted: ["voting.dropOld"] },
-    { ...testOf("7c.1", [10]), acted: ["voting.RequestVoteResponse", "voting.win"] },
-  ]
-
-  /** The line that is named for a failure of `rule`, in a step with this event in which these parts acted. */
-  function lineFor(rule: number, event: string, ...parts: readonly string[]): string | undefined {
-    const callTrace = { called: ["step"], events: [event], acted: parts.map((part) => `voting.${part}`), probes: [] }
-    const failed = testOf("7h.1", [rule], { callTrace })
-    const { file: named, line } = locationToFix(outcomeOf([...passing, failed]), failed, sourceRoot)
-
-    expect(named).toBe(file)
-    return line === undefined ? undefined : renamed.split("\n")[line - 1]
+  function locationOf(failure: Partial<Failure>) {
+    const failed = testOf("7c.1", [10], failure)
+    return locationToFix(outcomeOf([failed]), failed, sourceRoot)
   }
 
-  test("is the function behind a handler, although a guard has acted too", () => {
-    expect(lineFor(14, "RequestVote", "stepDown", "RequestVote")).toContain("function answerCandidate")
+  test.each<[string, Partial<Failure>, number]>([
+    ["an error", { kind: "threw", location: { file, line: 3 } }, 3],
+    ["a trigger that never stops firing", { kind: "cpu-timeout", faultyParts: ["voting.lose"] }, 5],
+  ])("has the line of %s", (_, failure, line) => {
+    expect(locationOf(failure)).toEqual({ file, line })
   })
 
-  test("is the guard that keeps the rule in other tests, if none has acted", () => {
-    expect(lineFor(1, "RequestVote", "RequestVote")).toContain("stepDown")
-    expect(lineFor(3, "RequestVote", "RequestVote")).toContain("dropOld")
-  })
-
-  test("is the trigger that should have followed the handler", () => {
-    expect(lineFor(10, "RequestVoteResponse", "RequestVoteResponse")).toContain("const win")
-  })
-
-  test("is the event's handler, for a rule that is no function's job", () => {
-    expect(lineFor(22, "RequestVoteResponse")).toContain("RequestVoteResponse:")
-  })
-
-  test("is only the file, if two functions may be at fault", () => {
-    expect(lineFor(10, "RequestVoteResponse")).toBeUndefined()
-    expect(lineFor(14, "RequestVote", "stepDown")).toBeUndefined()
+  test.each<[string, Partial<Failure>]>([
+    ["a wrong result", { callTrace: { called: ["step"], events: [], acted: ["voting.win"], probes: [] } }],
+    ["a `throw` statement", { kind: "threw", location: { file, line: 6 } }],
+    ["an error in an earlier project", { kind: "threw", location: { file: "projects/04-the-log/index.ts", line: 3 } }],
+    ["two triggers that fire each other", { kind: "cpu-timeout", faultyParts: ["voting.win", "voting.lose"] }],
+  ])("is only the step's file for %s", (_, failure) => {
+    expect(locationOf(failure)).toEqual({ file })
   })
 })

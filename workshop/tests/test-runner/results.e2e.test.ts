@@ -61,7 +61,7 @@ test("after an endless loop, only the function that looped gets less time, and i
     config: { timeLimits: { computing: 1000, waiting: 4000 } },
   })
 
-  const loops = "`entriesFrom` did not return: an infinite loop, or too slow?"
+  const loops = "`entriesFrom` did not return within the time limit for infinite loops"
 
   expect(tests.map(({ failure }) => failure?.summary)).toEqual([loops, loops + cutShort, undefined])
   expect(tests.map(isWrong)).toEqual([true, false, false])

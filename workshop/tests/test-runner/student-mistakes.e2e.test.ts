@@ -59,9 +59,9 @@ test.concurrent.each(mistakes)("$id: $description", async ({ id, description, ed
 const lastIndexBody = "  return base.index + entries.length\n"
 
 test.concurrent.each([
-  ["for (;;) void base", "`lastIndex` did not return: an infinite loop, or too slow?"],
+  ["for (;;) void base", "`lastIndex` did not return within the time limit for infinite loops"],
   ["process.exit(0)", "`lastIndex` tried to exit the process"],
-  ['process.kill(process.pid, "SIGKILL")', "the process died: out of memory, or killed?"],
+  ['process.kill(process.pid, "SIGKILL")', "the process died while it was running your code"],
   // Test 4a.4 calls `entries`. It was not the first test in the process that died, so it runs again.
   ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
 ])("%s: only the tests that call the function fail", async (code, message) => {

@@ -24,9 +24,7 @@ test("after a trigger that never stops firing, the other tests are left undecide
   })
 
   expect(tests.map(({ failure }) => isUndecided(failure))).toEqual([false, true, true])
-  expect(nextToFix({ stage, subject: "mine", tests })?.failure?.callTrace?.acted).toEqual([
-    "replication.sendNewEntries",
-  ])
+  expect(nextToFix({ stage, subject: "mine", tests })?.failure?.faultyParts).toEqual(["replication.sendNewEntries"])
 })
 
 test("an infinite loop in optional work leaves no required test undecided, even if it comes first", async () => {

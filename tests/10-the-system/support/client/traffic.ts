@@ -9,8 +9,8 @@ interface Exchange {
   readonly answer: string
 }
 
-/** How many of the first and of the last exchanges a failure shows. */
-const shown = { first: 3, last: 5 }
+/** A client that keeps retrying makes thousands of exchanges. A failure shows so many of the first and of the last. */
+const shown = { first: 10, last: 20 }
 
 /** The traffic of the latest client that a test has connected. */
 class Traffic {

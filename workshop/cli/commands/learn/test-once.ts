@@ -1,23 +1,15 @@
 /** Runs a suite once for `workshop test`, and prints the list of its tests and the summary. */
 import { stdout } from "#host/terminal"
-import { fit } from "../../../lib/text/fit.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { dim } from "../../../lib/text/style.ts"
 import type { SuiteOutcome } from "../../../test-runner/run/outcome.ts"
 import type { RunListener, TestSelection, TestSession } from "../../../test-runner/test-session.ts"
 import { formatGroups } from "../../report/list.ts"
-import { formatHeading, nextStepBlock } from "../../report/report.ts"
+import { formatHeading, formatNextStep } from "../../report/report.ts"
 import { RunRecord } from "../../../test-runner/run-record.ts"
-import { formatRunning, summaryBlocks } from "../../report/summary.ts"
+import { formatResults, formatRunning } from "../../report/summary.ts"
 import { describeInspector } from "./inspect.ts"
 import { Spoilers } from "./spoilers.ts"
-
-/** The lines of a terminal that are left for the prompt. */
-const reservedLines = 1
-const defaultTerminalRows = 24
-
-/** How many lines of the student's own output the summary shows. */
-const maxPrintedLines = 10
 
 const progressIntervalMs = 120
 
@@ -77,12 +69,7 @@ async function runAndReport(record: RunRecord, listsTypeErrors: boolean): Promis
 const quoteOutput = (text: string): string => text.replace(/\r?\n$/, "").replace(/^/gm, `${dim("│")} `)
 
 function printSummary(record: RunRecord, listsTypeErrors: boolean): void {
-  const isSingle = record.tests.length === 1
-  const mustFitScreen = stdout().isTTY && !isSingle && !listsTypeErrors
-  const rows = stdout().rows || defaultTerminalRows
-  const height = mustFitScreen ? rows - reservedLines : Infinity
-
-  const summary = summaryBlocks(record, isSingle ? 0 : maxPrintedLines, listsTypeErrors ? "all" : "add --types")
-  const { lines } = fit([...summary, nextStepBlock(record, "once", 0.7)], height)
-  print(`\n${lines.join("\n")}`)
+  const types = listsTypeErrors ? "all" : "add --types"
+  const results = formatResults(record, { rules: "quoted", types, showsOutput: record.tests.length > 1 })
+  print(["", ...results, ...formatNextStep(record, "once")].join("\n"))
 }

@@ -1,11 +1,8 @@
-/**
- * `workshop test --watch`. On a terminal it never scrolls: each view is shortened to fit the screen, and is redrawn as
- * results arrive.
- */
+/** `workshop test --watch`, which redraws the screen as results arrive. */
 import { setTimeout as wait } from "node:timers/promises"
 import { watchProjects } from "../../../course/watch-projects.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { block, fit, gap, linesOf, type Block } from "../../../lib/text/fit.ts"
+import { linesOf } from "../../../lib/text/lines.ts"
 import { handleKeys } from "../../../lib/text/keys.ts"
 import { Screen } from "../../../lib/text/screen.ts"
 import { columns, dim } from "../../../lib/text/style.ts"
@@ -13,20 +10,23 @@ import { brokenRules, doesNotLoad, passes } from "../../../test-runner/run/outco
 import type { TestSelection, TestSession } from "../../../test-runner/test-session.ts"
 import { nextHint } from "./hint.ts"
 import { formatExperiment, Spoilers } from "./spoilers.ts"
-import { formatHeading, nextStepBlock } from "../../report/report.ts"
+import { formatHeading, formatNextStep } from "../../report/report.ts"
 import { formatGroups } from "../../report/list.ts"
 import { RunRecord } from "../../../test-runner/run-record.ts"
-import { firstFailure, summaryBlocks, summaryWithNotice } from "../../report/summary.ts"
+import { firstFailure, formatResults, formatResultsWithNotice, type SummaryStyle } from "../../report/summary.ts"
 
-/** The summary, or a longer text that is read page by page. */
-type View = { readonly kind: "summary" } | { readonly kind: "pages"; readonly lines: readonly string[]; page: number }
+type View =
+  | { readonly kind: "summary" }
+  /** The summary with the text of its rules and all type errors, however long that is. */
+  | { readonly kind: "in full" }
+  /** The list of tests, or a hint. */
+  | { readonly kind: "text"; readonly text: string }
 
-const pagedView = (text: string): View => ({ kind: "pages", lines: text.split("\n"), page: 0 })
+const textView = (text: string): View => ({ kind: "text", text })
 
 const redrawIntervalMs = 100
 
-/** Below a page, there are an empty line and the list of keys. */
-const footerLines = 2
+const usualStyle: SummaryStyle = { rules: "quoted", types: "press f", showsOutput: true }
 
 /** Reruns a suite whenever a file changes, until `q`. */
 export async function watch(session: TestSession, selection: TestSelection): Promise<boolean> {
@@ -84,25 +84,19 @@ class Watcher {
   press(key: string): void {
     if (key === "\r" || key === "\n") return this.rerun()
 
-    const view = this.#view
     const spoiler = this.#spoilers.inFirstFailure(this.#record)
 
     if (key === "f" && spoiler) {
       if (this.#record.isOver) this.#spoilers.reveal(spoiler)
       this.#view = { kind: "summary" }
     } else if (key === "f") {
-      const { lines } = fit(summaryBlocks(this.#record, Infinity, "all"), Infinity)
-      this.#view = pagedView(lines.join("\n"))
+      this.#view = { kind: "in full" }
     } else if (key === "l") {
-      this.#view = pagedView(formatGroups(this.#record).join("\n\n") || "No group has finished.")
+      this.#view = textView(formatGroups(this.#record).join("\n\n") || "No group has finished.")
     } else if (key === "h") {
-      this.#view = pagedView(spoiler ? formatExperiment(spoiler).join("\n") : this.#formatHint())
+      this.#view = textView(spoiler ? formatExperiment(spoiler).join("\n") : this.#formatHint())
     } else if (key === "s") {
       this.#view = { kind: "summary" }
-    } else if (key === " " && view.kind === "pages") {
-      view.page = Math.min(view.page + 1, this.#pagesIn(view.lines) - 1)
-    } else if (key === "b" && view.kind === "pages") {
-      view.page = Math.max(view.page - 1, 0)
     } else {
       return
     }
@@ -159,39 +153,42 @@ class Watcher {
     this.#heading = (await formatHeading(this.#record.session)).split("\n")
   }
 
-  #pagesIn(lines: readonly string[]): number {
-    return Math.max(1, Math.ceil(lines.length / (this.#screen.height - footerLines)))
-  }
-
   readonly #draw = (): void => {
-    const view = this.#view
-    this.#screen.draw(view.kind === "summary" ? this.#formatSummary() : this.#formatPage(view.lines, view.page))
+    const isSummary = this.#view.kind === "summary"
+    const keys = isSummary ? "f in full · l list · h hint · enter run again" : "s summary · f in full · l list · h hint"
+    const lines = [...this.#formatView(), dim(`${keys} · q quit`)]
+
+    // While the progress line changes, each frame that scrolls would leave a copy of its first lines above the screen.
+    const isChanging = this.#view.kind !== "text" && !this.#record.isOver && !this.#error
+    this.#screen.draw(isChanging ? lines.slice(-this.#screen.height) : lines)
   }
 
-  #formatPage(lines: readonly string[], page: number): readonly string[] {
-    const pages = this.#pagesIn(lines)
-    const size = Math.min(this.#screen.height - footerLines, lines.length)
-    const keys = pages === 1 ? "f in full · l list" : `page ${page + 1} of ${pages} · space next · b back`
-    return [...lines.slice(page * size, (page + 1) * size), "", dim(`s summary · ${keys} · h hint · q quit`)]
+  #formatView(): readonly string[] {
+    if (this.#error) return [...linesOf(this.#error.message, columns()), ""] // a folder may be missing
+
+    switch (this.#view.kind) {
+      case "summary":
+        return this.#formatSummary()
+      case "in full":
+        return [...this.#heading, "", ...this.#formatResults({ ...usualStyle, types: "all" })]
+      case "text":
+        return [...this.#view.text.split("\n"), ""]
+    }
   }
 
-  #resultBlocks(): readonly Block[] {
+  /** If the failure would scroll off the screen, its rules are only named. Its evidence is never shortened. */
+  #formatSummary(): readonly string[] {
+    const room = this.#screen.height - 1 // one line lists the keys
+    const fits = this.#formatResults({ ...usualStyle, showsOutput: false }).length <= room
+    return [...this.#heading, "", ...this.#formatResults({ ...usualStyle, rules: fits ? "quoted" : "named" })]
+  }
+
+  #formatResults(style: SummaryStyle): readonly string[] {
     const record = this.#record
     const spoiler = this.#spoilers.inFirstFailure(record)
     // Until the run is over, a failure of an earlier step may still come, so the experiment may not be due yet.
-    if (spoiler) return summaryWithNotice(record, record.isOver ? formatExperiment(spoiler) : [])
+    if (spoiler) return formatResultsWithNotice(record, record.isOver ? formatExperiment(spoiler) : [])
 
-    const next = record.isOver ? [nextStepBlock(record, "watch", 0.5)] : []
-    return [...summaryBlocks(record, Infinity, "press f"), ...next]
-  }
-
-  #formatSummary(): readonly string[] {
-    const { height } = this.#screen
-    const keys = "f in full · l list · h hint · enter run again · q quit"
-    if (this.#error) return [...linesOf(this.#error.message, columns()), "", dim(keys)] // a folder may be missing
-
-    const blocks = [block(this.#heading, { minLines: 1, weight: 0.3 }), gap, ...this.#resultBlocks()]
-    const { lines, isShortened } = fit(blocks, height - 1)
-    return [...lines, dim(isShortened ? keys.replace("in full", "the rest") : keys)]
+    return [...formatResults(record, style), ...(record.isOver ? formatNextStep(record, "watch") : [])]
   }
 }

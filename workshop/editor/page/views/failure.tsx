@@ -2,10 +2,8 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import type { Hint } from "../../../course/spec.ts"
-import { formatLocation } from "../../../lib/location.ts"
-import type { LocationToFix } from "../../../test-runner/diagnosis/location-to-fix.ts"
-import { explains } from "../../../test-runner/compile/type-problems.ts"
-import { detailsOf } from "../../../test-runner/suite/protocol.ts"
+import { formatLocation, type Location } from "../../../lib/location.ts"
+import { isRelevantTo } from "../../../test-runner/compile/type-problems.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import type { ShownFailure, ShownRule } from "../../protocol.ts"
 import type { SessionProps } from "../editor-session.ts"
@@ -16,7 +14,7 @@ interface FailureProps extends SessionProps {
 }
 
 export function FailureView({ session, shown }: FailureProps) {
-  const { id, title, failure, location, suspectProject, hints, hasRunForLab } = shown
+  const { id, title, failure, location, passesOnReference, hints, hasRunForLab } = shown
   // Hints come one at a time, and only when the student asks, since later hints give more away.
   const [hintCount, setHintCount] = useState(0)
   if (shown.doesNotLoad) return <LoadFailure session={session} shown={shown} />
@@ -32,8 +30,11 @@ export function FailureView({ session, shown }: FailureProps) {
         {isUnwritten ? "Next:" : "✘"} {id} <Prose text={title} />
       </h2>
       <p class="actions">
-        <GoToLine session={session} location={location} />
-        {suspectProject !== undefined && <button onClick={blame}>Or is it in project {suspectProject}?</button>}
+        {passesOnReference ? (
+          <button onClick={blame}>Find out which project makes it fail</button>
+        ) : (
+          <GoToLine session={session} location={location} />
+        )}
         {hasRunForLab && <button onClick={openLab}>See this test in the lab</button>}
         {hints.length > 0 && (
           <button aria-disabled={hintCount >= hints.length} onClick={() => setHintCount(hintCount + 1)}>
@@ -71,22 +72,16 @@ function LoadFailure({ session, shown: { failure, location } }: FailureProps) {
   )
 }
 
-/** A wrong line misleads, so a guess says that it is one. */
-function GoToLine({ session, location }: SessionProps & { readonly location: LocationToFix }) {
-  const { file, line, isGuess, otherLine } = location
+function GoToLine({ session, location }: SessionProps & { readonly location: Location }) {
+  const { file, line } = location
   if (!session.canShow(location)) return null
 
   const name = file.slice(file.lastIndexOf("/") + 1)
   const where = line === undefined ? name : `${name}, line ${line}`
   return (
-    <>
-      <button class="go-to-line" onClick={() => session.show(location)}>
-        {isGuess ? `Probably in ${where}` : `Go to ${where}`}
-      </button>
-      {otherLine !== undefined && (
-        <button onClick={() => session.show({ file, line: otherLine })}>or line {otherLine}</button>
-      )}
-    </>
+    <button class="go-to-line" onClick={() => session.show(location)}>
+      Go to {where}
+    </button>
   )
 }
 
@@ -96,14 +91,13 @@ const sentences = ["what", "advice"]
 const maxPrintedLines = 100
 
 function Evidence({ session, shown }: FailureProps) {
-  const { failure, rules, ran, printed } = shown
-  const details = detailsOf(failure).filter(([label]) => label !== "acted") // `ran` has more to say about that
-  const causes = session.tests.state.typeProblems.filter((problem) => explains(problem, failure)).slice(0, 2)
+  const { failure, rules, evidence, printed } = shown
+  const typeProblems = session.tests.state.typeProblems.filter((problem) => isRelevantTo(problem, failure))
   const isWrong = failure.kind !== "not-written"
 
   return (
     <dl>
-      {details.map(([label, text]) => (
+      {evidence.map(([label, text]) => (
         <Row key={label} label={label} class={label === "what" && !isWrong ? "" : label}>
           {sentences.includes(label) && !text.includes("npx ") ? (
             <Prose text={text} />
@@ -114,12 +108,9 @@ function Evidence({ session, shown }: FailureProps) {
           )}
         </Row>
       ))}
-      {causes.map((problem, i) => (
+      {typeProblems.map((problem, i) => (
         <Row key={i} label="type error" class="warning">
-          <LinkedText
-            session={session}
-            text={`This may be the cause. ${formatLocation(problem)}: ${problem.message}`}
-          />
+          <LinkedText session={session} text={`${formatLocation(problem)}: ${problem.message}`} />
         </Row>
       ))}
       {rules.map((rule) => (
@@ -131,11 +122,6 @@ function Evidence({ session, shown }: FailureProps) {
           hasFinePrint={isWrong}
         />
       ))}
-      {ran.length > 0 && (
-        <Row label="ran">
-          <pre>{ran.join("\n")}</pre>
-        </Row>
-      )}
       {printed.length > 0 && (
         <Row label="printed">
           <pre>{printed.slice(-maxPrintedLines).join("\n")}</pre>

@@ -107,11 +107,13 @@ async function diagnoseAll(bugCases: readonly BugCase[]): Promise<readonly Diagn
   return bugCases.flatMap((bugCase) => diagnoses.get(bugCase) ?? [])
 }
 
-const isRight = ({ isRuleRight, locationIs }: Diagnosis): boolean => isRuleRight && locationIs === "right"
+const isRight = ({ isRuleRight, isFunctionShown, locationIs }: Diagnosis): boolean =>
+  isRuleRight && isFunctionShown && locationIs !== "a wrong line" && locationIs !== "another file"
 
-function formatMiss({ bug, test, rules, isRuleRight, location, locationIs }: DiagnosedBug): string {
+function formatMiss({ bug, test, rules, isRuleRight, isFunctionShown, location, locationIs }: DiagnosedBug): string {
   const rule = isRuleRight ? "right" : `[${rules.join(" ")}] for [${bug.breaks.join(" ")}]`
-  return `  ${bug.id}: ${test}; rule ${rule}; location ${locationIs} (${formatLocation(location)})`
+  const shown = isFunctionShown ? "shown" : "not shown"
+  return `  ${bug.id}: ${test}; rule ${rule}; function ${shown}; ${locationIs} (${formatLocation(location)})`
 }
 
 function formatFigures(diagnoses: readonly Diagnosis[]): string {
@@ -123,11 +125,12 @@ function formatFigures(diagnoses: readonly Diagnosis[]): string {
 
   return [
     `${diagnoses.length} bugs`,
-    `rule and location right ${share(isRight)}`,
+    `all right ${share(isRight)}`,
     `rule right ${share(({ isRuleRight }) => isRuleRight)}`,
-    `location right ${share(({ locationIs }) => locationIs === "right")}`,
-    `wrong function ${share(({ locationIs }) => locationIs === "wrong")}`,
-    `wrong without a question mark ${share(({ locationIs, isGuess }) => locationIs === "wrong" && !isGuess)}`,
+    `faulty function shown ${share(({ isFunctionShown }) => isFunctionShown)}`,
+    `among ${median(diagnoses.map(({ functionCount }) => functionCount))} functions`,
+    `wrong function accused ${share(({ locationIs }) => locationIs === "a wrong line")}`,
+    `another file named ${share(({ locationIs }) => locationIs === "another file")}`,
     `scenario of ${median(scenarioLengths)} lines (at most ${Math.max(...scenarioLengths)})`,
   ].join(", ")
 }

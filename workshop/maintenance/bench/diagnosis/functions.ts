@@ -29,13 +29,9 @@ interface Declaration {
 
 /** Whether `named` is in an edited function, or in a handler, trigger or exported function that calls one. */
 export function leadsTo(sources: Sources, named: Line, edited: readonly Line[]): boolean {
-  const declarations = [...sources].flatMap(([file, text]) => declarationsIn(file, text))
-  // A declaration is listed before those inside it, so the last one is the innermost.
-  const around = ({ file, line }: Line): Declaration | undefined =>
-    declarations.findLast((each) => each.file === file && each.firstLine <= line && line <= each.lastLine)
-
-  const start = around(named)
-  const targets = edited.map(around)
+  const declarations = allDeclarations(sources)
+  const start = innermostAt(named, declarations)
+  const targets = edited.map((line) => innermostAt(line, declarations))
   if (!start) return false
   if (targets.includes(start)) return true
   if (!start.isEntry) return false
@@ -47,6 +43,20 @@ export function leadsTo(sources: Sources, named: Line, edited: readonly Line[]):
   }
   return targets.some((target) => target !== undefined && reached.has(target))
 }
+
+/** Whether one of the lines that are shown is in an edited function itself. */
+export function showsEditedFunction(sources: Sources, shown: readonly Line[], edited: readonly Line[]): boolean {
+  const declarations = allDeclarations(sources)
+  const targets = edited.flatMap((line) => innermostAt(line, declarations) ?? [])
+  return shown.flatMap((line) => innermostAt(line, declarations) ?? []).some((each) => targets.includes(each))
+}
+
+/** A declaration is listed before those inside it, so the last one is the innermost. */
+const innermostAt = ({ file, line }: Line, declarations: readonly Declaration[]): Declaration | undefined =>
+  declarations.findLast((each) => each.file === file && each.firstLine <= line && line <= each.lastLine)
+
+const allDeclarations = (sources: Sources): readonly Declaration[] =>
+  [...sources].flatMap(([file, text]) => declarationsIn(file, text))
 
 function declarationsIn(file: string, text: string): readonly Declaration[] {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true)

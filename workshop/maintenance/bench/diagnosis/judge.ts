@@ -9,9 +9,11 @@ import type { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
 import { inRunningOrder, studentOptions } from "../../../test-runner/test-session.ts"
 import type { Bug } from "../../../test-runner/suite/mutants.ts"
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
-import { leadsTo } from "./functions.ts"
+import { leadsTo, showsEditedFunction } from "./functions.ts"
 import type { PlantedWork } from "./planted-work.ts"
 import type { Location } from "../../../lib/location.ts"
+import { examineFailure } from "../../../test-runner/diagnosis/examine.ts"
+import { functionsRunIn } from "../../../test-runner/diagnosis/functions-run.ts"
 
 /** How well the failure that `test` shows explains one bug. */
 export interface Diagnosis {
@@ -20,9 +22,12 @@ export interface Diagnosis {
   readonly location: Location
   /** Whether it shows a rule that the bug breaks, and at most one other. */
   readonly isRuleRight: boolean
-  readonly locationIs: "right" | "wrong" | "only a file"
-  /** Whether the screen marks the line as a guess. */
-  readonly isGuess: boolean
+  /** What "Next" names. */
+  readonly locationIs: "the right line" | "a wrong line" | "the right file" | "another file"
+  /** Whether the function with the bug is among those that the screen names. */
+  readonly isFunctionShown: boolean
+  /** How many functions the screen names. */
+  readonly functionCount: number
   /** The lines of the scenario. */
   readonly scenarioLength: number
 }
@@ -45,13 +50,26 @@ export async function runRequiredTests(
   const isRequired = (test: TestInfo): boolean =>
     !isOptional(spec, test) && (!spec.hasChapters || groupOf(test) === chapter)
 
-  const tests = await runner.test(stage, codeSourceFor(work.subject, stage, "reference"), {
-    select: (all) => inRunningOrder(stage, all.filter(isRequired)),
+  return await runAsStudent(runner, stage, work, isRequired)
+}
+
+/** Runs some tests on the work, and examines the first failure, as `workshop test` does. */
+export async function runAsStudent(
+  runner: SuiteRunner,
+  stage: Stage,
+  work: PlantedWork,
+  isSelected: (test: TestInfo) => boolean,
+): Promise<SuiteOutcome> {
+  const source = codeSourceFor(work.subject, stage, "reference")
+  const tests = await runner.test(stage, source, {
+    select: (all) => inRunningOrder(stage, all.filter(isSelected)),
     ...studentOptions,
     skipsLaterSteps: true,
-    triesAlone: 1,
   })
-  return { stage, subject: "mine", tests }
+
+  const outcome = { stage, subject: "mine", tests }
+  const shown = nextToFix(outcome)
+  return shown ? await examineFailure(shown, { runner, source, outcome }) : outcome
 }
 
 /** @returns `undefined` if no test has failed */
@@ -61,18 +79,24 @@ export function judgeDiagnosis(outcome: SuiteOutcome, bug: Bug, work: PlantedWor
 
   const rules = brokenRules(outcome, test)
   const location = locationToFix(outcome, test, work.subject.sourceRoot)
+
+  const { active, idle, elsewhere, unused } = functionsRunIn(test)
+  const listed = [...active, ...idle, ...elsewhere, ...unused].map((each) => each.location)
+  const shown = [...listed, test.failure?.location ?? location].map(({ file, line = 0 }) => ({ file, line }))
+
   return {
     test: test.id,
     rules,
     location,
     isRuleRight: rules.length <= maxRulesShown && rules.some((rule) => bug.breaks.includes(rule)),
     locationIs: judgeLocation(location, work),
-    isGuess: location.isGuess === true,
+    isFunctionShown: showsEditedFunction(work.sources, shown, work.edited),
+    functionCount: listed.length,
     scenarioLength: test.failure?.scenario?.split("\n").length ?? 0,
   }
 }
 
 function judgeLocation({ file, line }: Location, { sources, edited }: PlantedWork): Diagnosis["locationIs"] {
-  if (line === undefined) return "only a file"
-  return leadsTo(sources, { file, line }, edited) ? "right" : "wrong"
+  if (line === undefined) return edited.some((each) => each.file === file) ? "the right file" : "another file"
+  return leadsTo(sources, { file, line }, edited) ? "the right line" : "a wrong line"
 }

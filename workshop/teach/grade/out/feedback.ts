@@ -1,6 +1,6 @@
 /** Formats a student's feedback as Markdown. Every number in it is on the scale of the project's points. */
 import { formatProgress } from "../../../course/required.ts"
-import { linesOf } from "../../../lib/text/fit.ts"
+import { linesOf } from "../../../lib/text/lines.ts"
 import { clip } from "../../../lib/text/style.ts"
 import { withoutSecrets } from "../run/secrets.ts"
 import { commonFailureOf, requiredAndOptionalIn } from "../run/test-records.ts"

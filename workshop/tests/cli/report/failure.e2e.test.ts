@@ -1,70 +1,60 @@
-/** Makes typical mistakes in a student's copy of the reference solution, and reads the failure on a small screen. */
+/** Makes typical mistakes in a student's copy of the reference solution, and reads the failure. */
 import { stripVTControlCharacters } from "node:util"
 import { afterAll, expect, test } from "vitest"
-import { failureBlocks } from "../../../cli/report/failure.ts"
+import { formatFailure } from "../../../cli/report/failure.ts"
 import { groupOf } from "../../../course/required.ts"
 import { parseStage } from "../../../course/stages.ts"
-import { fit } from "../../../lib/text/fit.ts"
+import { runAsStudent } from "../../../maintenance/bench/diagnosis/judge.ts"
 import { plant } from "../../../maintenance/bench/diagnosis/planted-work.ts"
-import { codeSourceFor } from "../../../test-runner/compile/code-source.ts"
 import { locationToFix } from "../../../test-runner/diagnosis/location-to-fix.ts"
 import { nextToFix } from "../../../test-runner/run/outcome.ts"
 import { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
-import { inRunningOrder, studentOptions } from "../../../test-runner/test-session.ts"
 import type { Edit } from "../../../test-runner/suite/mutants.ts"
 
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
-/** The lines that a terminal of 24 has left for the failure itself. */
-const height = 17
-
 /**
  * Runs some groups or tests on the reference solution with one mistake.
- * @returns the failure as it is shown, without line breaks, and the source of the lines that "Next" names
+ * @returns the failure as it is shown, without line breaks, and what "Next" names: a line's source, or a file
  */
 async function failureOf(selection: readonly string[], mistake: Edit) {
   const stage = parseStage(String(parseInt(selection[0] ?? "", 10)))
-  const { subject, sources } = plant(stage, { edits: [mistake] })
+  const work = plant(stage, { edits: [mistake] })
 
-  const tests = await runner.test(stage, codeSourceFor(subject, stage, "reference"), {
-    ...studentOptions,
-    select: (all) =>
-      inRunningOrder(
-        stage,
-        all.filter((each) => selection.includes(each.id) || selection.includes(groupOf(each))),
-      ),
-    skipsLaterSteps: true,
-  })
-
-  const outcome = { stage, subject: "mine", tests }
+  const outcome = await runAsStudent(
+    runner,
+    stage,
+    work,
+    (each) => selection.includes(each.id) || selection.includes(groupOf(each)),
+  )
   const first = nextToFix(outcome)
   if (!first) throw new Error("no test has failed")
 
-  const { lines } = fit(failureBlocks(first, outcome), height)
-  const { file, line, otherLine } = locationToFix(outcome, first, subject.sourceRoot)
-  const source = sources.get(file)?.split("\n") ?? []
+  const lines = formatFailure(first, outcome, "named")
+  const { file, line } = locationToFix(outcome, first, work.subject.sourceRoot)
+  const source = work.sources.get(file)?.split("\n") ?? []
   return {
     screen: stripVTControlCharacters(lines.join(" ")).replaceAll(/ +/g, " "),
-    named: [line, otherLine].flatMap((each) => source[(each ?? 0) - 1] ?? []).join("\n"),
+    named: line === undefined ? file : source[line - 1],
   }
 }
 
-test("a small screen shortens the rules, and keeps the event and the advice", async () => {
+test("a failure that only names its rules still has the event and the advice", async () => {
   const { screen } = await failureOf(["5b.7"], { find: "if (prevLogTerm === null)", replace: "if (!prevLogTerm)" })
 
-  expect(screen).toMatch(/rule 6\. [^…]* … server n1: leader/)
+  expect(screen).toMatch(/rule 6\. [^.]* server n1: leader/)
   expect(screen).toContain("event heartbeatTimeout")
   expect(screen).toMatch(/advice it returns needSnapshot.* or not a number ran /)
 })
 
-test("a mistake in a helper is traced to the helper", async () => {
+test("a wrong result names the helpers that ran and the step's file, but no line", async () => {
   const mistake = { find: "prevLogIndex: next - 1,", replace: "prevLogIndex: next," }
   const { screen, named } = await failureOf(["5a", "5b", "5c", "5d", "5e"], mistake)
 
   expect(screen).toMatch(/ran heartbeatTimeout:\d+, heartbeats:\d+, sendEntries:\d+/)
   expect(screen).not.toContain("entriesFrom")
-  expect(named).toContain("function sendEntries")
+  expect(named).toBe("projects/05-log-replication/index.ts")
 })
 
 test("a trigger that is not registered is told apart from one that returns nothing", async () => {
@@ -76,7 +66,7 @@ test("a trigger that is not registered is told apart from one that returns nothi
 
   expect(screen).toMatch(/returned nothing: advanceCommitIndex:\d+ /)
   expect(screen).toMatch(/nothing calls or registers it: applyCommitted:\d+/)
-  expect(named).toContain("function applyCommitted")
+  expect(named).toBe("projects/06-consensus/commitment.ts")
 })
 
 test("a journal's failure shows the line that was saved last", async () => {
@@ -89,7 +79,7 @@ test("a journal's failure shows the line that was saved last", async () => {
 test("a client's failure shows its traffic", async () => {
   const { screen } = await failureOf(["10f.4"], { file: "client.ts", find: ' || word === "TRYAGAIN"', replace: "" })
 
-  expect(screen).toMatch(/traffic to port \d+: SESSION OPEN → 7 .* INCR n → -TRYAGAIN overwritten ran /)
+  expect(screen).toMatch(/traffic to port \d+: SESSION OPEN → 7 .* INCR n → -TRYAGAIN overwritten called /)
 })
 
 test("a trigger that makes the log grow for ever is named, with the step that started it", async () => {
@@ -112,7 +102,7 @@ test("an infinite loop has its scenario and its line, although the function that
   }
   const { screen, named } = await failureOf(["5b.7"], mistake)
 
-  expect(screen).toMatch(/event heartbeatTimeout .*did not return: an infinite loop/)
+  expect(screen).toMatch(/event heartbeatTimeout .*did not return/)
   expect(screen).not.toContain("returned nothing")
   expect(named).toContain("while (next < 1)")
 })

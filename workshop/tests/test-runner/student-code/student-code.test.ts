@@ -36,14 +36,7 @@ describe("a handler is found", () => {
     "/*\n    RequestVote(node) {\n*/\n/* here */ RequestVote() {}",
   ])("as %j", (handler) => {
     const text = featureWith(handler)
-    const code = codeOf(text)
-    const feature = code.findTopLevel("election") ?? expect.fail()
-
-    expect(code.findMember(feature, "RequestVote")?.line).toBe(markedLine(text))
-    expect(code.findPart("election.RequestVote")).toMatchObject({
-      table: "handlers",
-      declaration: { line: markedLine(text) },
-    })
+    expect(codeOf(text).findPart("election.RequestVote")?.line).toBe(markedLine(text))
   })
 
   test.each([
@@ -52,7 +45,7 @@ describe("a handler is found", () => {
     "const handlers = {\n/* here */ RequestVote() {} } as const\nexport const election = {name:`election`,handlers}",
     "function make() {\n/* here */ const vote = () => {}\nreturn { name: 'election', handlers: { RequestVote: vote } } }",
   ])("where it is defined, in %j", (text) => {
-    expect(codeOf(text).findPart("election.RequestVote")?.declaration.line).toBe(markedLine(text))
+    expect(codeOf(text).findPart("election.RequestVote")?.line).toBe(markedLine(text))
   })
 })
 

@@ -1,0 +1,53 @@
+/** Says what a failed test has called, and which of the student's own functions have run. */
+import { basename } from "#host/files"
+import type { StudentFunction } from "../../test-runner/coverage/instrumented-project.ts"
+import { functionsRunIn, isPart } from "../../test-runner/diagnosis/functions-run.ts"
+import { isWrong, type TestOutcome } from "../../test-runner/run/outcome.ts"
+import { detailsOf, type Detail } from "../../test-runner/suite/protocol.ts"
+
+/** A failure's details, followed by those about the student's code. */
+export function evidenceOf(test: TestOutcome): readonly Detail[] {
+  const { failure } = test
+  if (!failure) return []
+
+  const details = detailsOf(failure).filter(([label]) => label !== "acted") // `ran` has more to say about that
+  if (!isWrong(test)) return details
+
+  // A failure that has an event is about one call of `step`, and shows its arguments already.
+  const called = failure.event === undefined ? (failure.callTrace?.called ?? []) : []
+  const aboutCode: readonly Detail[] = [
+    ["called", called.join(", ")],
+    ["ran", describeFunctionsRun(test).join("\n")],
+  ]
+  return [...details, ...aboutCode.filter(([, text]) => text !== "")]
+}
+
+function describeFunctionsRun(test: TestOutcome): readonly string[] {
+  const { active, idle, elsewhere, unused } = functionsRunIn(test)
+  const ran = [...active, ...idle]
+
+  // These come from other projects, or from a project in Python or Go, which has no probes.
+  const acted = test.failure?.event === undefined ? [] : (test.failure.callTrace?.acted ?? [])
+  const otherParts = acted.filter((part) => !ran.some((each) => isPart(each, part)))
+
+  const lines = [
+    ["", formatFunctions(active)],
+    ["returned nothing: ", formatFunctions(idle)],
+    [ran.length > 0 ? "other parts: " : "", otherParts.join(", ")],
+    ["in the test's other calls: ", formatFunctions(elsewhere)],
+    ["never runs, as nothing calls or registers it: ", formatFunctions(unused)],
+  ] as const
+  return lines.filter(([, list]) => list !== "").map(([label, list]) => label + list)
+}
+
+/** Lists functions with their lines, file by file: `apply:12, DEL:16 in kv.ts`. */
+function formatFunctions(functions: readonly StudentFunction[]): string {
+  const files = [...new Set(functions.map(({ location }) => location.file))]
+
+  const lists = files.map((file) => {
+    const inFile = functions.filter(({ location }) => location.file === file)
+    const list = inFile.map(({ name, location }) => `${name}:${location.line ?? 1}`).join(", ")
+    return `${list} in ${basename(file)}`
+  })
+  return lists.join("; ")
+}
