@@ -1,13 +1,13 @@
 /** Bundles a project's suite into one JavaScript file, which is the program that a suite's process runs. */
 import { readFileSync } from "node:fs"
-import { join, relative } from "#host/files"
+import { join } from "#host/files"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { kit, sealedPath } from "../../course/sealed/kit-info.ts"
 import { unseal } from "../../course/sealed/seal.ts"
 import { cachedBundle } from "../../lib/bundle-cache.js"
 import { folder, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root, stateFolder } from "../../lib/root.ts"
+import { root, stateFolder, pathFromRoot } from "../../lib/root.ts"
 import { toLoadFailure, minified } from "./bundle.ts"
 import { referenceSource } from "../compile/code-source.ts"
 import { compile, type CompileResult } from "../compile/compile.ts"
@@ -82,6 +82,6 @@ async function bundleProgram(entry: string, extraFiles: readonly string[], seale
 
 /** Returns code that resolves `path` against the root at run time, since kits are used on other machines. */
 function belowRoot(path: string): string {
-  const suffix = `/${relative(root, path).replaceAll("\\", "/")}`
+  const suffix = `/${pathFromRoot(path)}`
   return `(process.env.WORKSHOP_ROOT + ${JSON.stringify(suffix)})`
 }

@@ -2,10 +2,10 @@
  * Decides what a command line such as `vitest run tests/04-the-log` means. The same suites can test the student's code
  * or the reference solution, and Vitest by itself would run every one of its projects that has a matching file.
  */
-import { relative, resolve } from "node:path"
+import { resolve } from "node:path"
 import { folder, stages } from "../../course/stages.ts"
 import { filesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { pathFromRoot } from "../../lib/root.ts"
 
 /** The names of the projects in `vitest.config.ts`. */
 const allProjects = ["mine", "reference", "workshop", "e2e", "tidy", "site"] as const
@@ -65,5 +65,3 @@ function matchesSuite(filter: string, workingFolder: string): boolean {
   const suiteFiles = filesIn("tests").filter((file) => file.endsWith(".test.ts"))
   return suiteFiles.some((file) => meanings.some((meaning) => file.includes(meaning)))
 }
-
-const pathFromRoot = (path: string): string => relative(root, path).replaceAll("\\", "/")

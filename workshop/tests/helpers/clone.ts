@@ -4,11 +4,11 @@ import { once } from "node:events"
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
-import { join, relative } from "node:path"
+import { join } from "node:path"
 import { afterAll, beforeEach, expect, vi, onTestFinished } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
-import { root } from "../../lib/root.ts"
+import { root, pathFromRoot } from "../../lib/root.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
 import type { Effort } from "../../test-runner/effort.ts"
 import type { main } from "../../bin/main.ts"
@@ -105,7 +105,7 @@ const caches = ["command", "bundles", "suites", "zod", "outlines.bin"]
 const notCopied = [".git", "node_modules", "projects", "data", "course"]
 
 function isCopied(from: string): boolean {
-  const path = relative(root, from).replaceAll("\\", "/")
+  const path = pathFromRoot(from)
   const [folder, name] = path.split("/")
   if (folder === ".workshop" && name !== undefined) return caches.includes(name)
   return !notCopied.includes(path)
