@@ -102,7 +102,18 @@ export function lessonStepProblems(start: LessonStepStart, tests: readonly TestO
   const why = `${page}: shown before rule ${number}, but cannot pass yet. Cite the later rule that it needs`
   const problems = early.map(({ id, failure }) => `${why}: ${id}: ${failure?.summary ?? ""}`)
 
-  const failsInStep = failed.length > early.length
-  if (!failsInStep) problems.push(`${path}: no test notices what ${nameOf(start)} takes away`)
+  const inStep = failed.find((test) => isOfLessonStep(start, test))
+  if (!inStep) problems.push(`${path}: no test notices what ${nameOf(start)} takes away`)
+
+  // `test --watch` holds back only the failures that an experiment's marker lists.
+  const { experimentLine, experimentFails = [] } = start.first
+  if (
+    experimentLine !== undefined &&
+    inStep?.failure?.kind === "wrong-result" &&
+    !experimentFails.includes(inStep.id)
+  ) {
+    problems.push(`${page}:${experimentLine}: ${inStep.id} would give the experiment away: list it after "fails"`)
+  }
+
   return problems
 }

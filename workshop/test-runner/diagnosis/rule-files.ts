@@ -33,10 +33,13 @@ export function filesImplementing(stage: Stage, rules: readonly Rule[], sourceRo
   const citing = rules.flatMap(filesCiting)
   if (citing.length > 0) return [...new Set(citing)]
 
-  // A rule that no skeleton cites adds to the code of the steps before it.
+  // A rule that no skeleton cites adds to the code of the steps before it, if possible in its own group.
   const first = rules.find(({ isGiven }) => !isGiven)
   if (!first) return []
 
   const earlier = readSpec(stage).rules.filter(({ lessonStep }) => lessonStep <= first.lessonStep)
-  return earlier.flatMap(filesCiting).slice(-1)
+  const withFiles = earlier.filter((rule) => filesCiting(rule).length > 0)
+  return prefer(withFiles, ({ group }) => group === first.group)
+    .flatMap(filesCiting)
+    .slice(-1)
 }

@@ -11,7 +11,7 @@ import { workingFolderOf } from "../../../course/project-files.ts"
 import { languageFor } from "../../../test-runner/progress/language.ts"
 import { formatChallengesWon } from "../../report/challenges.ts"
 import { formatCourseEnd } from "../../report/course-end.ts"
-import { isDiscovered, whereExperimentIs } from "../../report/experiments.ts"
+import { whereExperimentIs } from "../../report/experiments.ts"
 import { scopeOf } from "../../report/scope.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, clip, cyan, dim, formatList, green, icon, wrap, yellow } from "../../../lib/text/style.ts"
@@ -118,11 +118,11 @@ function formatNextStep(stage: Stage | undefined, started: boolean): string {
   const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
   if (!isCurrent || !result.shownFailure) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
 
-  const { id, title, rules, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.shownFailure
+  const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.shownFailure
   const test = bold(clip(`${id} ${title}`, 90))
 
   // Like `test --watch`, the overview does not give an experiment away.
-  const discovered = readSpec(stage).rules.find((rule) => isDiscovered(rule) && rules.includes(rule.number))
+  const discovered = readSpec(stage).rules.find(({ experimentFails }) => experimentFails?.includes(id))
   const goal = discovered
     ? `do the experiment at ${whereExperimentIs(discovered)} if you haven't yet, and make ${bold(id)} pass`
     : `make this test pass: ${test}`

@@ -7,7 +7,7 @@ import { lessonStepOf } from "../../../course/page-order.ts"
 import { readSpec, type Rule } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { bold, icon } from "../../../lib/text/style.ts"
-import { brokenRules, type SuiteOutcome } from "../../../test-runner/run/outcome.ts"
+import type { SuiteOutcome } from "../../../test-runner/run/outcome.ts"
 import { isExerciseDone, wasDone } from "../../../test-runner/progress/progress.ts"
 import type { TestSelection, TestSession } from "../../../test-runner/test-session.ts"
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
@@ -33,12 +33,17 @@ export class Spoilers {
     return this.#among(rules).some(({ lessonStep }) => lessonStep > firstFailingStep(outcome))
   }
 
-  /** The rule that the run's first failure would give away, if there is one. */
+  /**
+   * The rule that the run's first failure would give away, if that failure is an experiment's own, or a stub that the
+   * experiment begins with. Any other failure is an ordinary mistake, which the student needs to see.
+   */
   inFirstFailure(record: RunRecord): Rule | undefined {
     const first = firstFailure(record)
     if (!first) return undefined
 
-    return this.#among([...first.rules, ...brokenRules(record.outcome, first)])[0]
+    if (first.failure?.kind === "not-written") return this.#among(first.rules)[0]
+    if (first.failure?.kind !== "wrong-result") return undefined
+    return this.#rules.find(({ experimentFails }) => experimentFails?.includes(first.id))
   }
 
   /** Stops hiding the experiment that has this rule. */
