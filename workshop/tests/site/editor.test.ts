@@ -107,7 +107,7 @@ browserTest("a failure that an earlier project causes leads to that project", as
   const editor = await EditorPage.open(await newVisitor(), `${site}editor/#5`, work)
 
   await editor.verdict()
-  await editor.press("Or is it in project 4?")
+  await editor.press("Find out which project makes it fail")
   expect(await editor.output()).toMatch(/built on the reference +(\d+) of \1[^]*The bug is in your project 4/)
 })
 
@@ -117,7 +117,7 @@ browserTest("bad code gets its line, and never a pass", async () => {
 
   const cases = [
     [withLine("const = 3"), "a syntax error", atAddedLine],
-    [withLine("if (base) {"), "seems to lack its }", atAddedLine],
+    [withLine("if (base) {"), "lacks its }", atAddedLine],
     [`import { isQuorom } from "#03-planning"\n${withLine("isQuorom()")}`, 'for import "isQuorom"', "index.ts:1"],
     [`import fs from "node:fs"\n${withLine("fs.rmSync()")}`, 'cannot import "node:fs"', "index.ts:1"],
     [withLine("while (base) {}"), "did not return: an infinite loop", atAddedLine],

@@ -43,7 +43,7 @@ async function failureOf(selection: readonly string[], mistake: Edit) {
 test("a failure that only names its rules still has the event and the advice", async () => {
   const { screen } = await failureOf(["5b.7"], { find: "if (prevLogTerm === null)", replace: "if (!prevLogTerm)" })
 
-  expect(screen).toMatch(/rule 6\. [^.]* server n1: leader/)
+  expect(screen).toMatch(/rules 5\. Send heartbeats; 6\. [^.]* server n1: leader/)
   expect(screen).toContain("event heartbeatTimeout")
   expect(screen).toMatch(/advice it returns needSnapshot.* or not a number ran /)
 })
