@@ -14,23 +14,27 @@ import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { isDiscovered, whereExperimentIs } from "../../report/experiments.ts"
 import type { RunRecord } from "../../../test-runner/run-record.ts"
 import { firstFailure } from "../../report/summary.ts"
+import { groupOf } from "../../../course/required.ts"
 
 /** The rules of the experiments that the student has not done yet, as far as one command can tell. */
 export class Spoilers {
+  readonly #stage: Stage
   #rules: readonly Rule[]
 
   constructor({ stage, subject }: TestSession, { only }: TestSelection) {
+    this.#stage = stage
+
     // Somebody who asks for a test by its id wants to see it.
     const namesTest = only.some((name) => name.includes("."))
     this.#rules = subject.name === "mine" && !namesTest ? rulesToDiscover(stage) : []
   }
 
   /** Whether a test is about one of these rules, so that its title would give the rule away. */
-  readonly includes = ({ rules }: TestInfo): boolean => this.#among(rules).length > 0
+  readonly includes = (test: TestInfo): boolean => this.#rulesBehind(test).length > 0
 
   /** Like `includes`, but only for the experiments that the student has not even reached, as a run's failures show. */
-  includesUnreached({ rules }: TestInfo, outcome: SuiteOutcome): boolean {
-    return this.#among(rules).some(({ lessonStep }) => lessonStep > firstFailingStep(outcome))
+  includesUnreached(test: TestInfo, outcome: SuiteOutcome): boolean {
+    return this.#rulesBehind(test).some(({ lessonStep }) => lessonStep > firstFailingStep(outcome))
   }
 
   /**
@@ -41,7 +45,7 @@ export class Spoilers {
     const first = firstFailure(record)
     if (!first) return undefined
 
-    if (first.failure?.kind === "not-written") return this.#among(first.rules)[0]
+    if (first.failure?.kind === "not-written") return this.#rulesBehind(first)[0]
     if (first.failure?.kind !== "wrong-result") return undefined
     return this.#rules.find(({ experimentFails }) => experimentFails?.includes(first.id))
   }
@@ -57,9 +61,11 @@ export class Spoilers {
     if (reached !== Infinity) this.#rules = this.#rules.filter(({ lessonStep }) => lessonStep >= reached)
   }
 
-  /** The hidden rules that have one of these numbers. */
-  #among(numbers: readonly number[]): readonly Rule[] {
-    return this.#rules.filter(({ number }) => numbers.includes(number))
+  /** The hidden rules that a test cites, or that its own step is about. */
+  #rulesBehind(test: TestInfo): readonly Rule[] {
+    const step = lessonStepOf(readSpec(this.#stage), test)
+    const isOfSameStep = ({ group, lessonStep }: Rule): boolean => group === groupOf(test) && lessonStep === step
+    return this.#rules.filter((rule) => test.rules.includes(rule.number) || isOfSameStep(rule))
   }
 }
 

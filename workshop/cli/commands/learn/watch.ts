@@ -86,10 +86,8 @@ class Watcher {
 
     const spoiler = this.#spoilers.inFirstFailure(this.#record)
 
-    if (key === "f" && spoiler) {
-      if (this.#record.isOver) this.#spoilers.reveal(spoiler)
-      this.#view = { kind: "summary" }
-    } else if (key === "f") {
+    if (key === "f") {
+      if (spoiler && this.#record.isOver) this.#spoilers.reveal(spoiler)
       this.#view = { kind: "in full" }
     } else if (key === "l") {
       this.#view = textView(formatGroups(this.#record).join("\n\n") || "No group has finished.")
