@@ -1,5 +1,6 @@
 import { initialNode } from "#03-planning"
 import { step } from "#07-leader-election"
+import { properties } from "#08-testing"
 import { simulate } from "#09-simulation"
 
 const termsWithLeader = new Set()
@@ -17,8 +18,19 @@ const faults = [
   { kind: "partition", inside: ["n2"], at: 8_000, for: 2_000 },
 ] as const
 
+// The other invariants read whole logs after every step, which can take very long in a run of this length.
+const electionSafety = properties.filter(({ name }) => name === "Election Safety")
+
 const node = { initialNode, step }
-const { statistics, violation } = simulate({ seed: 6, servers: 3, duration: 20_000, node, faults, onTrace })
+const { statistics, violation } = simulate({
+  seed: 6,
+  servers: 3,
+  duration: 20_000,
+  node,
+  faults,
+  properties: electionSafety,
+  onTrace,
+})
 const { elections, operations } = statistics
 console.log(`periods without a leader: ${elections.map(Math.round).join(", ")} ms`)
 console.log(`requests: ${operations.answered} answered, ${operations.gaveUp} given up`)

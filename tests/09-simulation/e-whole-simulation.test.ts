@@ -1,9 +1,10 @@
 /** Tests of `simulate` on real Rafts: runs are deterministic, correct Rafts pass, and planted bugs are found. */
 import { test, fail, forSeeds, group, assertTrue, assertEqual, show, failOnSlip } from "#suite"
-import type { Raft } from "../../projects/08-testing/contract.ts"
+import type { Always, Raft } from "../../projects/08-testing/contract.ts"
 import type { FaultPlan, SimulateOptions, Simulated } from "../../projects/09-simulation/contract.ts"
 import { checkLinearizable } from "../../workshop/raft/linearizability/index.ts"
 import { referenceRaft as raft, mutantsWithBugs, mutantsWithVariants } from "../support/protocols/rafts.ts"
+import { inspect, properties as referenceProperties } from "../support/reference.ts"
 import { project } from "./support/project.ts"
 import { between, linesOf, run } from "./support/runs.ts"
 
@@ -28,6 +29,15 @@ interface DescribedRaft {
 function mutant(id: string): DescribedRaft {
   return [...variants, ...bugs].find((each) => each.id === id) ?? failOnSlip(`${id} has not been loaded`)
 }
+
+/**
+ * The runs check the reference solution's invariants and not the student's, because their logs are far longer than any
+ * in project 8, which asks for no speed. Each goes through the reference's `inspect`, which skips it after a step that
+ * cannot have broken it.
+ */
+const properties = referenceProperties
+  .filter((property) => property.kind === "always")
+  .map((property): Always => ({ ...property, broken: (transition) => inspect([property], transition)?.what ?? null }))
 
 const plan = (until: number): FaultPlan => ({
   from: 0,
@@ -54,6 +64,7 @@ function withFaults({
     network: { latency: between(1, 20), loss: 0.05, duplicate: 0.1, reorder: 0.2 },
     disk: between(0, 5),
     faults: plan(duration / 2),
+    properties,
   }
 }
 
@@ -146,17 +157,19 @@ group("9e", "A whole simulation", () => {
       servers: 3,
       duration: 600_000,
       node: raft,
-      workload: { clients: 1, think: between(2_000, 4_000) },
+      // The log stays short, since the student's `remember` may go through all of it after every step.
+      workload: { clients: 1, think: between(20_000, 40_000) },
+      properties,
     }
     const { violation, statistics } = project.simulate(options)
     assertEqual(
       violation,
       null,
-      "three servers for ten minutes, one client that thinks for 2 to 4 s (seed 1): violation",
+      "three servers for ten minutes, one client that thinks for 20 to 40 s (seed 1): violation",
     )
-    assertTrue(statistics.operations.answered > 100, {
+    assertTrue(statistics.operations.answered > 10, {
       scenario: "ten minutes, one client",
-      expected: "about 200 replies",
+      expected: "about 20 replies",
       got: String(statistics.operations.answered),
     })
   })

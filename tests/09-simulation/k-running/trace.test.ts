@@ -301,7 +301,13 @@ group("9k", "Running a simulation", () => {
   })
 
   test("9k.31", "an entry committed by several servers is counted once", { rules: [66] }, () => {
-    const { statistics, history } = project.simulate({ seed: 1, servers: 3, duration: 5_000, node: raft })
+    const { statistics, history } = project.simulate({
+      seed: 1,
+      servers: 3,
+      duration: 5_000,
+      node: raft,
+      properties: [],
+    })
     const { commits, messages, messagesPerCommit, operations } = statistics
     const scenario = `a correct Raft, three servers and clients, 5 s: ${show(statistics)}`
     assertEqual(messagesPerCommit, messages.sent / commits, `${scenario}: messagesPerCommit`)

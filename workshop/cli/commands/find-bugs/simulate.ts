@@ -64,7 +64,6 @@ const loadTool = (source: CodeSource, { raft }: ChosenRaft) => loadSimulation(so
 
 interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
   readonly testing: TestingWithInvariants
-  readonly areReference: boolean
 }
 
 /**
@@ -75,11 +74,11 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
   const options = resolveOptions(given)
   const choice = { ...options, servers: options.servers ?? usualServers }
 
-  return withRaft(formatHeading(options), simulationStage, choice, loadTool, async (chosen, simulation, source) => {
+  return withRaft(formatHeading(options), simulationStage, choice, loadTool, async (chosen, simulation) => {
     const testing = await loadTesting(referenceSource, chosen.program?.invariants)
     const hunting = await loadHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
-    return simulateWith(options, chosen, { simulation, hunting, testing, areReference: source === referenceSource })
+    return simulateWith(options, chosen, { simulation, hunting, testing })
   })
 }
 
@@ -168,7 +167,8 @@ function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, ef
     const plan = planRun(options, next, untilFailure)
     const { raft, edgeCase } = withClusterForSeed({ ...chosen, raft: watched }, plan.servers, next)
     const setting = { ...tools, raft, isProgram: program !== undefined, isEdgeCase: edgeCase !== undefined, onTime }
-    const checksOnlyRecentEntries = tools.areReference && plan.faults !== "nemesis"
+    // A student's simulator gets the reference's properties too, since project 8 does not ask for fast ones.
+    const checksOnlyRecentEntries = plan.faults !== "nemesis"
     return judgeRun({ ...setting, wanted: checksOnlyRecentEntries ? recent : wanted }, plan, next)
   }
 
