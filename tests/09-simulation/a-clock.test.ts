@@ -32,8 +32,8 @@ const paceSlack = 0.15
 
 /**
  * Returns a function to call once for each of the next `total` operations. That function fails the test as soon as the
- * operations are too far behind to finish within the time limit. A fast clock is optional, and without this early
- * failure a slow clock would use up the whole time limit in every run of the suite.
+ * operations are too far behind to finish within the time limit. Without this early failure, a slow clock would use
+ * up the whole time limit in every run of the suite.
  */
 function createPacer(total: number, scenario: string): () => void {
   const start = cpuTime()
@@ -333,5 +333,28 @@ group("9a", "A clock that never waits", () => {
     clock.at(clock.now, next)
     clock.run(n)
     assertEqual(left, 0, "a callback schedules the next one for the same time, 100,000 times: how many are left")
+  })
+
+  test("9a.15", "callbacks that were called or cancelled do not slow the clock down", { rules: [4] }, () => {
+    const heartbeats = 50_000
+    const scenario =
+      "50,000 heartbeats, 50 ms apart. Each schedules the next, cancels a timeout, and schedules a new timeout " +
+      "200 ms ahead, so at most two callbacks are ever waiting"
+    const clock = project.createClock()
+    const keepPace = createPacer(heartbeats, scenario)
+    const calls = { heartbeats: 0, timeouts: 0 }
+
+    let cancelTimeout: (() => void) | undefined
+    const heartbeat = (): void => {
+      keepPace()
+      calls.heartbeats++
+      clock.at(clock.now + 50, heartbeat)
+      cancelTimeout?.()
+      cancelTimeout = clock.at(clock.now + 200, () => calls.timeouts++)
+    }
+
+    clock.at(50, heartbeat)
+    clock.run(50 * heartbeats)
+    assertEqual(calls, { heartbeats, timeouts: 0 }, `${scenario}: the number of calls`)
   })
 })

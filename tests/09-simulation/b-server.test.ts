@@ -1,14 +1,16 @@
-// Tests of how `simulate` runs servers: their timers and their messages.
+// Tests of how `simulate` runs servers: their timers, their messages and their clients.
 // The shorthand for simulations is explained in `support/assert-run.ts`.
 import { test, group, assertTrue, assertMatches, assertEqual } from "#suite"
 import type { RaftEvent } from "../../projects/03-planning/contract.ts"
 import type { Raft } from "../../projects/08-testing/contract.ts"
-import { server } from "../support/raft/build.ts"
+import { appendEntries, leader, requestVote, server } from "../support/raft/build.ts"
+import { observer, stateProperty } from "../support/protocols/toy-properties.ts"
 import { withStepCallback } from "../support/protocols/toy-protocol.ts"
-import { assertRun } from "./support/assert-run.ts"
+import { assertRun, oneClient } from "./support/assert-run.ts"
 import { protocols } from "./support/protocols.ts"
-import { constant, every, run, stepTimes } from "./support/runs.ts"
+import { constant, every, linesOf, run, stepTimes } from "./support/runs.ts"
 import {
+  applyAtOnce,
   counter,
   numberedMessage,
   withStepsRecorded,
@@ -25,6 +27,14 @@ import {
 } from "./support/timers-and-disk.ts"
 
 const heartbeatEvent = "heartbeatTimeout"
+
+/** When each client gets its first reply from a server that applies its log at 100; `null` means never. */
+function replyTimes(clients: number): readonly (number | null)[] {
+  const { node } = protocols.applyingAtHeartbeat
+  const workload = { ...oneClient, clients }
+  const { history } = run({ node, servers: 1, duration: 140, timers: { heartbeat: 100 }, workload })
+  return history.map(({ returned }) => returned)
+}
 
 group("9b", "A server that runs", () => {
   test("9b.1", "the servers are n1, n2, …, and start with the state from `initialNode`", { rules: [6] }, () => {
@@ -78,6 +88,15 @@ group("9b", "A server that runs", () => {
 
   test("9b.5", "`electionTimeout` keeps firing, regardless of what else the server does", { rules: [9] }, () => {
     assertElectionTimerKeepsFiring()
+
+    const requests = [appendEntries(leader("n1"), "n2", 0), requestVote({ from: "n1", to: "n2", term: 1 })]
+    const requester = {
+      description: "n1 sends an AppendEntries and a RequestVote to n2 at every heartbeat; no step resets a timer",
+      node: toyProtocol(({ id }, { type }) =>
+        id === "n1" && type === heartbeatEvent ? { send: requests } : undefined,
+      ),
+    }
+    assertRun(requester, { heartbeat: 70, election: 150, duration: 400 }, { electionTimeout: { n2: [150, 300] } })
   })
 
   test("9b.6", "`resetElectionTimer` restarts only the election timer", { rules: [9] }, () => {
@@ -147,5 +166,88 @@ group("9b", "A server that runs", () => {
       expected: "the error message from `serve`, which mentions a proposal",
       got: description,
     })
+  })
+
+  test("9b.11", "a server keeps each step's state, and then reports the step to `onStep`", { rules: [7] }, () => {
+    const timers = { heartbeat: 100 }
+    const counts: string[] = []
+    const properties = [observer(({ before, after }) => counts.push(`${stepsOf(before)} to ${stepsOf(after)}`))]
+    run({ node: counter, servers: 1, duration: 350, timers, properties })
+    assertEqual(
+      counts,
+      ["0 to 1", "1 to 2", "2 to 3"],
+      "a server counts its three steps in its state: the counts in the old and new states that `onStep` gets",
+    )
+
+    const { statistics } = run({ node: protocols.leading.node, servers: 1, duration: 150, timers })
+    assertEqual(
+      statistics.elections,
+      [100],
+      "a step at 100 makes n1 the leader: the times at which `onStep` finds a new leader in the server's `node`",
+    )
+
+    const steps = linesOf(run({ node: protocols.sender.node, duration: 150, timers }).events, "step")
+    assertEqual(
+      steps.filter(({ event }) => event !== heartbeatEvent).map(({ message }) => message),
+      steps.flatMap(({ sent }) => sent).map(({ id }) => id),
+      "n1 sends two messages, whose numbers reach `receive` in `incoming.message`: those numbers, as `onStep` gets them",
+    )
+  })
+
+  test("9b.12", "a step that leaves the state as it is still has its effects", { rules: [7, 10] }, () => {
+    const sending = toyProtocol(() => ({ send: [numberedMessage("n1", "n2", 1)] }))
+    const unchanging: Raft = { ...sending, step: (state, event) => ({ ...sending.step(state, event), state }) }
+    const protocol = {
+      description: "at its heartbeat, n1's `step` returns the state that it was given, and a message for n2",
+      node: (id: string) => (id === "n1" ? unchanging : counter),
+    }
+    assertRun(protocol, { heartbeat: 100, duration: 150 }, { RequestVoteResponse: { n2: [105] } })
+  })
+
+  test("9b.13", "a client waits in the service until a later step answers it", { rules: [7] }, () => {
+    assertEqual(
+      replyTimes(1),
+      [105],
+      "a request is accepted at 55, and applied by another step at 100; messages take 5 ms: when the reply arrives",
+    )
+  })
+
+  test("9b.14", "every answer goes to its own client, whatever its type", { rules: [7] }, () => {
+    assertEqual(
+      replyTimes(3),
+      [105, 105, 105],
+      "requests of three clients are accepted at 55, and one step applies them all at 100: when each reply arrives",
+    )
+
+    const refusingOnce = toyProtocol((node, event) =>
+      stepsOf(node) === 0 ? { effects: [{ type: "refused", leader: "n1" }] } : applyAtOnce(node, event),
+    )
+    const { statistics } = run({ node: refusingOnce, servers: 1, workload: { ...oneClient, until: 60 } })
+    assertMatches(
+      statistics.operations,
+      { answered: 1, gaveUp: 0 },
+      "a server refuses a request, and applies it if the client hears of the refusal and tries again: the requests",
+    )
+  })
+
+  test("9b.15", "each server has a service of its own", { rules: [7] }, () => {
+    const entry = { term: 1, command: "x" }
+    const node = toyProtocol(({ id }, { type }) => {
+      if (type !== "propose") return id === "n2" ? { effects: [{ type: "apply", index: 1, entry }] } : undefined
+      return { effects: [id === "n1" ? { type: "accepted", index: 1, term: 1 } : { type: "refused", leader: "n1" }] }
+    })
+
+    const description = "a client waits for entry 1 at n1, but only n2 applies that entry"
+    assertRun({ description, node }, { servers: 2, heartbeat: 300, duration: 340, workload: {} }, { answered: 0 })
+  })
+
+  test("9b.16", "a violation that `onStep` finds keeps its own name", { rules: [11] }, () => {
+    const properties = [stateProperty("no steps", () => "a server took a step")]
+    const { violation } = run({ node: counter, timers: { heartbeat: 100 }, properties })
+    assertMatches(
+      violation,
+      { property: "no steps", what: "a server took a step", at: 100 },
+      'the step at 100 breaks the property "no steps", so `onStep` throws a `Broken`: violation',
+    )
   })
 })

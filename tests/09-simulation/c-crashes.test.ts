@@ -3,6 +3,7 @@
 import { test, group, assertMatches, assertEqual } from "#suite"
 import type { Raft } from "../../projects/08-testing/contract.ts"
 import { server } from "../support/raft/build.ts"
+import { observer } from "../support/protocols/toy-properties.ts"
 import { assertRun, oneClient } from "./support/assert-run.ts"
 import { assertReply, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
@@ -218,6 +219,20 @@ group("9c", "Crash a server", () => {
         ],
       },
       { invoked: every(60, { from: 50, to: 950 }) },
+    )
+  })
+
+  test("9c.10", "a crash is reported to `onCrash` at once, with the old and the new state", { rules: [12] }, () => {
+    const roles: string[] = []
+    const properties = [observer(({ before, after }) => roles.push(`${before.role} to ${after.role}`))]
+    const faults = [crash("n1", { at: 150, for: 500 })]
+    run({ node: protocols.leading.node, servers: 1, duration: 190, timers: { heartbeat: 100 }, properties, faults })
+
+    const [, ...afterElection] = roles
+    assertEqual(
+      afterElection,
+      ["leader to follower"],
+      "n1 leads, crashes at 150, and is still down when the run ends: its roles in each call of `onCrash`",
     )
   })
 })

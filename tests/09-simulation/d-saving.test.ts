@@ -2,13 +2,18 @@
 // which delays the end of the step.
 // The shorthand for simulations is explained in `support/assert-run.ts`.
 import { test, group, assertEqual } from "#suite"
-import { assertRun } from "./support/assert-run.ts"
+import type { Effect } from "../../projects/03-planning/contract.ts"
+import { withStepCallback } from "../support/protocols/toy-protocol.ts"
+import { observer } from "../support/protocols/toy-properties.ts"
+import { assertRun, oneClient } from "./support/assert-run.ts"
 import { compareAlone, compareWithModel, kinds } from "./support/overlaps.ts"
 import { protocols } from "./support/protocols.ts"
-import { constant, every, run, stepTimes, crash } from "./support/runs.ts"
+import { constant, every, linesOf, run, stepTimes, crash } from "./support/runs.ts"
 import {
+  counter,
   messagesIn,
   numberedMessage,
+  reset,
   withStepsRecorded,
   stepsOf,
   toyProtocol,
@@ -101,6 +106,16 @@ group("9d", "Wait for the disk", () => {
   })
 
   test("9d.6", "a crash loses the step being saved, its messages, and the queue", { rules: [14, 16] }, () => {
+    // The server is still down when the save would have ended, or it is up again by then.
+    for (const restartsAt of [170, 130]) {
+      const { node } = protocols.saving
+      const faults = [crash("n1", { at: 120, for: restartsAt - 120 })]
+      const result = run({ node, servers: 1, duration: 190, timers: { heartbeat: 100 }, disk: constant(50), faults })
+
+      const scenario = `n1's only step is to be saved from 100 to 150, but n1 crashes at 120, and restarts at ${restartsAt}`
+      assertEqual(stepTimes(result, "n1"), [], `${scenario}: when it finishes a step (rule 16)`)
+    }
+
     const seen: RecordedStep[] = []
     const node = toyProtocol((self, { type }) => {
       if (self.id === "n1") return { send: type === heartbeatEvent ? [numberedMessage("n1", "n2", stepsOf(self))] : [] }
@@ -140,5 +155,70 @@ group("9d", "Wait for the disk", () => {
     compareWithModel([])
     compareAlone(kinds.crash)
     compareAlone(kinds.partition)
+  })
+
+  test("9d.8", "a client gets its reply only when the step is saved", { rules: [14] }, () => {
+    const { node } = protocols.applyingAtOnce
+    const replyTimes = (clients: number) => {
+      const workload = { ...oneClient, clients, until: 51 }
+      const { history } = run({ node, servers: 1, disk: constant(30), workload })
+      return history.map(({ returned }) => returned)
+    }
+
+    const scenario = "the step that accepts a request also applies it, and takes 30 ms to save; messages take 5 ms"
+    assertEqual(replyTimes(1), [90], `${scenario}\na request reaches the server at 55: when the reply arrives`)
+    assertEqual(replyTimes(3), [90, 120, 150], `${scenario}\nthree requests reach it at 55: when each reply arrives`)
+  })
+
+  test(
+    "9d.9",
+    "after a crash, no reply comes for a request that was queued or being saved",
+    { rules: [14, 16] },
+    () => {
+      const workload = { clients: 3, until: 51 }
+      const faults = [crash("n1", { at: 100, for: 5 })]
+      assertRun(protocols.applyingAtOnce, { servers: 1, disk: 30, workload, faults }, { returned: [90, null, null] })
+    },
+  )
+
+  test("9d.10", "when a save ends, all waiting events are handled, in arrival order", { rules: [14, 15] }, () => {
+    const eventsAfterSave = (effects: readonly Effect[]) => {
+      const node = toyProtocol((self, { type }) => {
+        if (self.id === "n1") return stepsOf(self) === 0 ? { save: true, effects } : undefined
+        return type === heartbeatEvent ? { send: [numberedMessage("n2", "n1", 1)] } : undefined
+      })
+
+      const timers = { heartbeat: 100, election: constant(130) }
+      const { events } = run({ node, servers: 2, duration: 255, timers, disk: constant(150) })
+      const [, ...later] = linesOf(events, "step").filter(({ server }) => server === "n1")
+      return later.map(({ event }) => event)
+    }
+
+    const scenario =
+      "n1 saves a step from 100 to 250. Meanwhile it gets a message (105), an election timeout (130), " +
+      "a heartbeat timeout (200) and another message (205), none of which needs saving"
+    assertEqual(
+      eventsAfterSave([]),
+      [messageEvent, "electionTimeout", heartbeatEvent, messageEvent],
+      `${scenario}: the events that it handles at 250`,
+    )
+    assertEqual(
+      eventsAfterSave([reset]),
+      [messageEvent, heartbeatEvent, messageEvent],
+      `${scenario}. The saved step has \`resetElectionTimer\`: the events that it handles at 250`,
+    )
+  })
+
+  test("9d.11", "a step that has nothing to save is finished on the spot", { rules: [14] }, () => {
+    const calls: string[] = []
+    const node = withStepCallback(counter, () => calls.push("step"))
+    const properties = [observer(() => calls.push("onStep"))]
+    run({ node, servers: 2, duration: 150, timers: { heartbeat: 100 }, properties })
+
+    assertEqual(
+      calls,
+      ["step", "onStep", "step", "onStep"],
+      "two servers get a heartbeat timeout at 100, and `timeToSave` is 0 for both: the order of their calls",
+    )
   })
 })
