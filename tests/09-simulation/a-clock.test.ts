@@ -27,12 +27,18 @@ function shuffled(n: number): readonly number[] {
  */
 const paceIntervalMs = 20
 
-/** By how much a clock may fall behind an even pace, as a fraction of the time limit. */
-const paceSlack = 0.15
+/**
+ * The CPU time that a series of operations gets, in multiples of an ordinary test's limit: some at the start, and more
+ * as it goes along. A heap needs about a tenth of the sum, and a list that is sorted at every call far more.
+ */
+const paceBudget = { atStart: 0.25, overall: 2 }
+
+/** The time limit of a test with pacers is above the sum of their budgets, so that only they judge the speed. */
+const timeFactor = 10
 
 /**
  * Returns a function to call once for each of the next `total` operations. That function fails the test as soon as the
- * operations are too far behind to finish within the time limit. Without this early failure, a slow clock would use
+ * operations are too far behind to finish within their budget. Without this early failure, a slow clock would use
  * up the whole time limit in every run of the suite.
  */
 function createPacer(total: number, scenario: string): () => void {
@@ -46,7 +52,7 @@ function createPacer(total: number, scenario: string): () => void {
     if (performance.now() < nextMeasurement) return
     nextMeasurement = performance.now() + paceIntervalMs
 
-    const allowed = limit * (paceSlack + done / total)
+    const allowed = limit * (paceBudget.atStart + (paceBudget.overall * done) / total)
     if (cpuTime() - start > allowed && !settings().inspect) {
       fail("wrong-result", "the clock is too slow", { scenario })
     }
@@ -261,7 +267,7 @@ group("9a", "A clock that never waits", () => {
     clock.assertRun(30, { a: 15, c: 16, b: 20 })
   })
 
-  test("9a.13", "100,000 callbacks run quickly", { rules: [24] }, () => {
+  test("9a.13", "100,000 callbacks run quickly", { rules: [24], timeFactor }, () => {
     const n = 100_000
     const orders = [
       { label: "in random order", order: shuffled(n) },
@@ -295,66 +301,76 @@ group("9a", "A clock that never waits", () => {
     }
   })
 
-  test("9a.14", "the clock stays fast when 100,000 callbacks are cancelled or schedule others", { rules: [24] }, () => {
-    const n = 100_000
-    const clock = project.createClock()
-    let calls = 0
-    let wrong = 0
+  test(
+    "9a.14",
+    "the clock stays fast when 100,000 callbacks are cancelled or schedule others",
+    { rules: [24], timeFactor },
+    () => {
+      const n = 100_000
+      const clock = project.createClock()
+      let calls = 0
+      let wrong = 0
 
-    let keepPace = createPacer(n, "scheduling 100,000 callbacks in random order")
-    const cancels = shuffled(n).map((time) => {
-      keepPace()
-      return clock.at(time, () => {
+      let keepPace = createPacer(n, "scheduling 100,000 callbacks in random order")
+      const cancels = shuffled(n).map((time) => {
         keepPace()
-        calls++
-        if (time !== clock.now) wrong++
+        return clock.at(time, () => {
+          keepPace()
+          calls++
+          if (time !== clock.now) wrong++
+        })
       })
-    })
 
-    keepPace = createPacer(n, "cancelling every other one of 100,000 callbacks")
-    cancels.forEach((cancel, i) => {
-      keepPace()
-      if (i % 2 === 0) cancel()
-    })
+      keepPace = createPacer(n, "cancelling every other one of 100,000 callbacks")
+      cancels.forEach((cancel, i) => {
+        keepPace()
+        if (i % 2 === 0) cancel()
+      })
 
-    keepPace = createPacer(n / 2, "running 100,000 callbacks, every other one cancelled")
-    clock.run(n)
-    assertEqual(
-      { calls, wrong },
-      { calls: n / 2, wrong: 0 },
-      "100,000 callbacks, every other one cancelled: the number of calls, and how many were at the wrong time",
-    )
+      keepPace = createPacer(n / 2, "running 100,000 callbacks, every other one cancelled")
+      clock.run(n)
+      assertEqual(
+        { calls, wrong },
+        { calls: n / 2, wrong: 0 },
+        "100,000 callbacks, every other one cancelled: the number of calls, and how many were at the wrong time",
+      )
 
-    let left = n
-    const next = (): void => {
-      left--
-      if (left > 0) clock.at(clock.now, next)
-    }
-    clock.at(clock.now, next)
-    clock.run(n)
-    assertEqual(left, 0, "a callback schedules the next one for the same time, 100,000 times: how many are left")
-  })
+      let left = n
+      const next = (): void => {
+        left--
+        if (left > 0) clock.at(clock.now, next)
+      }
+      clock.at(clock.now, next)
+      clock.run(n)
+      assertEqual(left, 0, "a callback schedules the next one for the same time, 100,000 times: how many are left")
+    },
+  )
 
-  test("9a.15", "callbacks that were called or cancelled do not slow the clock down", { rules: [4] }, () => {
-    const heartbeats = 50_000
-    const scenario =
-      "50,000 heartbeats, 50 ms apart. Each schedules the next, cancels a timeout, and schedules a new timeout " +
-      "200 ms ahead, so at most two callbacks are ever waiting"
-    const clock = project.createClock()
-    const keepPace = createPacer(heartbeats, scenario)
-    const calls = { heartbeats: 0, timeouts: 0 }
+  test(
+    "9a.15",
+    "callbacks that were called or cancelled do not slow the clock down",
+    { rules: [4], timeFactor },
+    () => {
+      const heartbeats = 50_000
+      const scenario =
+        "50,000 heartbeats, 50 ms apart. Each schedules the next, cancels a timeout, and schedules a new timeout " +
+        "200 ms ahead, so at most two callbacks are ever waiting"
+      const clock = project.createClock()
+      const keepPace = createPacer(heartbeats, scenario)
+      const calls = { heartbeats: 0, timeouts: 0 }
 
-    let cancelTimeout: (() => void) | undefined
-    const heartbeat = (): void => {
-      keepPace()
-      calls.heartbeats++
-      clock.at(clock.now + 50, heartbeat)
-      cancelTimeout?.()
-      cancelTimeout = clock.at(clock.now + 200, () => calls.timeouts++)
-    }
+      let cancelTimeout: (() => void) | undefined
+      const heartbeat = (): void => {
+        keepPace()
+        calls.heartbeats++
+        clock.at(clock.now + 50, heartbeat)
+        cancelTimeout?.()
+        cancelTimeout = clock.at(clock.now + 200, () => calls.timeouts++)
+      }
 
-    clock.at(50, heartbeat)
-    clock.run(50 * heartbeats)
-    assertEqual(calls, { heartbeats, timeouts: 0 }, `${scenario}: the number of calls`)
-  })
+      clock.at(50, heartbeat)
+      clock.run(50 * heartbeats)
+      assertEqual(calls, { heartbeats, timeouts: 0 }, `${scenario}: the number of calls`)
+    },
+  )
 })

@@ -151,25 +151,24 @@ group("9e", "A whole simulation", () => {
     )
   })
 
-  test("9e.3", "a ten-minute run under light load has no violations", { rules: [17, 18], timeFactor: 5 }, () => {
+  test("9e.3", "a ten-minute run under light load has no violations", { rules: [17, 18], timeFactor: 10 }, () => {
     const options = {
       seed: 1,
       servers: 3,
       duration: 600_000,
       node: raft,
-      // The log stays short, since the student's `remember` may go through all of it after every step.
-      workload: { clients: 1, think: between(20_000, 40_000) },
+      workload: { clients: 1, think: between(2_000, 4_000) },
       properties,
     }
     const { violation, statistics } = project.simulate(options)
     assertEqual(
       violation,
       null,
-      "three servers for ten minutes, one client that thinks for 20 to 40 s (seed 1): violation",
+      "three servers for ten minutes, one client that thinks for 2 to 4 s (seed 1): violation",
     )
-    assertTrue(statistics.operations.answered > 10, {
+    assertTrue(statistics.operations.answered > 100, {
       scenario: "ten minutes, one client",
-      expected: "about 20 replies",
+      expected: "about 200 replies",
       got: String(statistics.operations.answered),
     })
   })

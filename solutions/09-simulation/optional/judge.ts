@@ -29,11 +29,21 @@ export class SafetyJudge {
    */
   saw(before: RaftNode, after: RaftNode, effects: readonly Effect[]): void {
     if (after !== before) this.#nodes = this.#nodes.map((node) => (node.id === before.id ? after : node))
-    this.#history = remember(this.#history, after)
+    if (this.#isAheadOfHistory(after)) this.#history = remember(this.#history, after)
 
     const transition = { before, after, effects, nodes: this.#nodes, history: this.#history }
     const violation = inspect(this.#properties, transition)
     if (violation) throw new Broken(violation.property, violation.what)
+  }
+
+  /**
+   * Whether `remember` may find anything new in this state. Few steps have any news, so asking first keeps a long run
+   * quick even with a `remember` that copies the whole history. You can leave this out.
+   */
+  #isAheadOfHistory({ role, currentTerm, commitIndex, lastApplied }: RaftNode): boolean {
+    const { leaders, committed, applied } = this.#history
+    const isNewLeader = role === "leader" && leaders[currentTerm] === undefined
+    return isNewLeader || commitIndex > committed.length || lastApplied > applied.length
   }
 }
 
