@@ -5,11 +5,11 @@ import type { Found, Transition, SearchOptions, SearchProgress } from "../../pro
 import { figure3, lastIndex } from "../support/reference.ts"
 import { withStepCallback } from "../support/protocols/toy-protocol.ts"
 import { reloadProject } from "../../workshop/test-runner/suite/load-project.ts"
-import { happens, noServer, observer, sometimesNames, stateProperty } from "../support/protocols/toy-properties.ts"
+import { happens, noServer, observer, sometimesNames, throwingProperty } from "../support/protocols/toy-properties.ts"
 import { project } from "./support/project.ts"
 import { referenceRaft } from "../support/protocols/rafts.ts"
 import { failingRestart, timeoutCounters } from "./support/toy-protocols.ts"
-import { assertFinds, formatOptions, quickBugs, assertReplayable } from "./support/searches.ts"
+import { assertFinds, formatOptions, quickBugs, assertReplayable, searchToLastTransition } from "./support/searches.ts"
 
 group("8c", "The fuzzer", { timeFactor: 6 }, () => {
   test("8c.1", "the same options give the same result", { rules: [20] }, async () => {
@@ -108,7 +108,7 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     }
   })
 
-  test("8c.5", "`onProgress` is called after every schedule, with the totals so far", { rules: [22] }, () => {
+  test("8c.5", "`onProgress` is called after every schedule, with the totals so far", { rules: [21, 22] }, () => {
     const options = { raft: referenceRaft, servers: 3, seed: 7, schedules: 12, actions: 30 }
     const searches = [{ what: "a correct Raft", ...options }, ...quickBugs.map(searchFor)]
 
@@ -126,19 +126,17 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     // end, and with a property that stops it at its last transition. The second run cannot have more actions than the
     // first.
     for (let seed = 1; seed <= 9; seed++) {
-      let transitions = 0
       const one = { ...options, seed, schedules: 1 }
-      const whole = project.search({ ...one, properties: [observer(() => transitions++)] }).actions
-
-      const last = stateProperty("not the last transition", () => {
-        transitions--
-        return transitions === 0 ? "the last transition" : null
-      })
-      const lowerBound = project.search({ ...one, properties: [last] }).actions
-      assertTrue(lowerBound <= whole, {
+      const { whole, stopped } = searchToLastTransition(one)
+      assertEqual(
+        stopped.found?.schedule.actions.length,
+        stopped.actions,
+        `a correct Raft, and a property that its last step breaks\n${formatOptions(one)}: the length of \`found.schedule\`, compared with \`actions\``,
+      )
+      assertTrue(stopped.actions <= whole.actions, {
         scenario: `a correct Raft\n${formatOptions(one)}: actions`,
-        expected: `${lowerBound} or more`,
-        got: String(whole),
+        expected: `${stopped.actions} or more`,
+        got: String(whole.actions),
       })
     }
   })
@@ -234,6 +232,10 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     const { never } = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 3 })
     const missing = sometimesNames.filter((name) => never.includes(name))
     assertEqual(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
+
+    const properties = [noServer("always broken", () => true), happens("impossible", "step", () => false)]
+    const failed = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 1, properties })
+    assertEqual(failed.never, ["impossible"], 'a search that finds a violation before "impossible" has held: `never`')
   })
 
   test("8c.9", "a step that throws is reported", { rules: [24] }, () => {
@@ -267,7 +269,7 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     }
   })
 
-  test("8c.10", "an error in `act` that does not come from `step` is rethrown", { rules: [24] }, () => {
+  test("8c.10", "an error that does not come from `step` is rethrown", { rules: [24] }, () => {
     // The first schedule may have no crash. The error then comes when the second one begins.
     for (let seed = 1; seed <= 10; seed++) {
       const search = () =>
@@ -275,6 +277,12 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
       const scenario = `search with seed ${seed}; after the first step, \`initialNode\` throws a RangeError`
       assertThrows(search, { name: "RangeError", mentions: ["no restart"] }, scenario)
     }
+
+    assertThrows(
+      () => project.search({ raft: referenceRaft, servers: 3, seed: 1, schedules: 1, properties: [throwingProperty] }),
+      { name: "RangeError", mentions: ["no verdict"] },
+      "search of a correct Raft, with a property whose `broken` throws a RangeError",
+    )
   })
 })
 

@@ -1,22 +1,20 @@
 /** Tests that the student's fuzzer makes schedules that are varied enough to find planted bugs. */
-import { test, group, assertMatches, assertEqual, remark } from "#suite"
+import { test, fail, group, assertMatches, assertEqual, remark } from "#suite"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { servers } from "../support/raft/build.ts"
-import { figure3, lastIndex, replay } from "../support/reference.ts"
+import { figure3, replay } from "../support/reference.ts"
 import { withStepCallback } from "../support/protocols/toy-protocol.ts"
-import { noServer, sometimesNames, stateProperty } from "../support/protocols/toy-properties.ts"
+import { sometimesNames, stateProperty } from "../support/protocols/toy-properties.ts"
 import { affectedServer, project } from "./support/project.ts"
 import { referenceRaft } from "../support/protocols/rafts.ts"
+import { canonicalJson } from "./support/format.ts"
 import { watchedFigure8 } from "./support/figure-8.ts"
 import { count } from "../../workshop/lib/text/style.ts"
-import { assertFinds, planted, assertReplayable } from "./support/searches.ts"
+import { assertFinds, planted, assertReplayable, searchToLastTransition } from "./support/searches.ts"
 
 // A subset of the planted bugs, for a test that would otherwise be slow.
 const rareBugIds = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
 const frequentBugs = planted.filter(({ id, servers }) => servers === 3 && !rareBugIds.includes(id))
-
-/** A property that nearly every schedule breaks within a few dozen actions. */
-const noProgress = noServer("no server makes progress", ({ log, currentTerm }) => currentTerm + lastIndex(log) >= 10)
 
 /**
  * A property that is broken once entries have been committed in two terms. Used to test whether the fuzzer gets that
@@ -26,23 +24,24 @@ const oneCommitTerm = stateProperty("all entries are committed in one term", ({ 
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
 )
 
+/** The possible actions in the schedule that the fuzzer makes from this seed, for a correct Raft of `n` servers. */
+function actionsOf(n: number, seed: number): readonly Action[] {
+  const { found } = searchToLastTransition({ raft: referenceRaft, servers: n, seed, schedules: 1 }).stopped
+  return found ? replay(referenceRaft, found.schedule, []).schedule.actions : []
+}
+
 /**
  * Checks that the fuzzer's schedules contain each kind of action in `names` for each of the `n` servers. `nameOf` gives
- * an action's kind. A search returns a schedule only on a violation, so it is given the property `noProgress`.
+ * an action's kind.
  */
 function assertOnEveryServer(n: number, names: readonly string[], nameOf: (action: Action) => string): void {
   const missing = new Set(names.flatMap((name) => servers(n).map((id) => `${name} ${id}`)))
 
   for (let seed = 1; seed <= 300 && missing.size > 0; seed++) {
-    const { found } = project.search({ raft: referenceRaft, servers: n, seed, schedules: 1, properties: [noProgress] })
-    if (!found) continue
-
-    const again = replay(referenceRaft, found.schedule, [noProgress])
-    if (!again.violation) continue
-    for (const action of again.schedule.actions) missing.delete(`${nameOf(action)} ${affectedServer(action)}`)
+    for (const action of actionsOf(n, seed)) missing.delete(`${nameOf(action)} ${affectedServer(action)}`)
   }
 
-  const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft, each ending when a server has made progress`
+  const scenario = `300 searches of one schedule each, on ${n} servers with a correct Raft`
   assertEqual([...missing], [], `${scenario}: what never happened`)
 }
 
@@ -117,7 +116,13 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
 
   test("8d.5", "a failing schedule can be replayed and ends with the violation", { rules: [21, 26] }, () => {
     for (const { what, raft, servers } of frequentBugs) {
-      const { found, scenario } = assertFinds(what, { raft, servers, seed: 300, schedules: 5000, properties: figure3 })
+      const { found, scenario } = assertFinds(what, {
+        raft,
+        servers,
+        seed: 300,
+        schedules: 10_000,
+        properties: figure3,
+      })
       assertReplayable(raft, found, scenario)
     }
   })
@@ -155,4 +160,16 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
       }
     },
   )
+
+  test("8d.8", "a schedule proposes different commands", { rules: [25] }, () => {
+    for (let seed = 1; seed <= 100; seed++) {
+      const proposals = actionsOf(3, seed).filter((action) => action.type === "propose")
+      const commands = new Set(proposals.map(({ command }) => canonicalJson(command)))
+      if (commands.size > 1) return
+    }
+
+    fail("wrong-result", "no schedule proposes two different commands", {
+      scenario: "100 searches of one schedule each, on 3 servers with a correct Raft",
+    })
+  })
 })

@@ -78,8 +78,11 @@ group("8a", "Properties", () => {
       )
 
       verdictsOf("Log Matching").assertMentions(
-        ["n1", "n3"],
-        transitionOf({ before: [n1], after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 44, 45) } }),
+        ["n1", "n3", 2],
+        transitionOf({
+          before: [server("n1", { currentTerm, log: shiftedLog(41, 41, 45, 45) })],
+          after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 45, 45) },
+        }),
       )
 
       const entry = { term: 41 + shift, by: 45 + shift }

@@ -2,7 +2,14 @@
 // The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
 import { test, group } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../../support/raft/build.ts"
-import { committed, transitionOf, otherCommandAt, reread, logOfObjects } from "../support/transitions.ts"
+import {
+  committed,
+  transitionOf,
+  otherCommandAt,
+  reread,
+  logOfObjects,
+  logOfOneCommand,
+} from "../support/transitions.ts"
 import { verdictsOf } from "../support/verdicts.ts"
 
 group("8a", "Properties", () => {
@@ -100,6 +107,33 @@ group("8a", "Properties", () => {
           before: [candidate("n3", { currentTerm: 5, log: logOf(1) })],
           after: { id: "n3", role: "leader" },
           history: { committed: committed({ term: 1, by: 1 }) },
+        }),
+      )
+
+      assertBroken(
+        "its entry has the committed command, but a different term",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 5, log: logOfOneCommand(2) })],
+          after: { id: "n3", role: "leader" },
+          history: { committed: logOfOneCommand(1).entries.map((entry) => ({ ...entry, by: 1 })) },
+        }),
+      )
+
+      assertBroken(
+        "n3 is elected without the entry, while n1, which has it, already leads a later term",
+        transitionOf({
+          before: [leader("n1", { currentTerm: 9, log: logOf(1) }), candidate("n3", { currentTerm: 5 })],
+          after: { id: "n3", role: "leader" },
+          history: { leaders: { 9: "n1" }, committed: committed({ term: 1, by: 1 }) },
+        }),
+      )
+
+      assertBroken(
+        "it lacks entry 2, whose `by` is below its term, although that of entry 1 is not",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 5, log: logOf(1) })],
+          after: { id: "n3", role: "leader" },
+          history: { committed: committed({ term: 1, by: 7 }, { term: 1, by: 1 }) },
         }),
       )
     },

@@ -1,6 +1,6 @@
 // Tests of `remember`, which updates the history variables after a server's step.
 // The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
-import { test, group, assertTrue, assertMatches, show } from "#suite"
+import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { HistoryVariables } from "../../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, logOf, server } from "../../support/raft/build.ts"
@@ -20,6 +20,9 @@ function assertRemembers(before: Partial<HistoryVariables>, node: RaftNode, chan
   const { history, got, scenario } = callRemember(before, node)
   const expected = { ...history, ...changes }
   assertMatches(got, expected, scenario)
+
+  const appliedWithBy = got.applied.filter((entry) => "by" in entry)
+  assertEqual(appliedWithBy, [], `${scenario}: the entries in \`applied\` that have a \`by\``)
 }
 
 function assertSameHistory(before: Partial<HistoryVariables>, node: RaftNode): void {
@@ -74,6 +77,13 @@ group("8a", "Properties", () => {
       server("n2", { currentTerm: 7, log: logOf(1, 1, 4, 4), commitIndex: 4, lastApplied: 4 }),
       { applied: entries({ firstIndex: 1, terms: [1, 1, 4, 4] }) },
     )
+
+    // A faulty server applies another entry than the one that is recorded as committed.
+    assertRemembers(
+      { committed: committed({ term: 1, by: 1 }) },
+      server("n2", { currentTerm: 7, log: logOf(4), commitIndex: 1, lastApplied: 1 }),
+      { applied: entries({ firstIndex: 1, terms: [4] }) },
+    )
   })
 
   test("8a.4", "`remember` never removes what it has recorded", { rules: [1] }, () => {
@@ -123,6 +133,15 @@ group("8a", "Properties", () => {
           { term: 4, by: 7 },
         ),
         applied: entries({ firstIndex: 1, terms: [1, 4, 4, 4, 4] }),
+      },
+    )
+
+    assertRemembers(
+      { committed: committed({ term: 1, by: 1 }), applied: entries({ firstIndex: 1, terms: [1] }) },
+      server("n3", { currentTerm: 7, log: compacted({ index: 1, term: 1 }, 4, 4), commitIndex: 2, lastApplied: 2 }),
+      {
+        committed: committed({ term: 1, by: 1 }, { term: 4, by: 7 }),
+        applied: entries({ firstIndex: 1, terms: [1, 4] }),
       },
     )
   })

@@ -3,7 +3,7 @@
 import { test, group, assertEqual } from "#suite"
 import { candidate, compacted, leader, logOf, server } from "../../support/raft/build.ts"
 import { figure3 } from "../../support/reference.ts"
-import { transitionOf, otherCommandAt, reread, logOfObjects } from "../support/transitions.ts"
+import { transitionOf, otherCommandAt, reread, logOfObjects, logOfOneCommand } from "../support/transitions.ts"
 import { project, sometimesProperty } from "../support/project.ts"
 import { verdictsOf } from "../support/verdicts.ts"
 
@@ -112,6 +112,14 @@ group("8a", "Properties", () => {
     )
 
     assertHolds("it appends an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7, 7, 7) } }))
+
+    assertBroken(
+      "its entry has the same command as before, but a different term",
+      transitionOf({
+        before: [leader("n1", { currentTerm: 7, log: logOfOneCommand(2) })],
+        after: { id: "n1", log: logOfOneCommand(7) },
+      }),
+    )
   })
 
   test("8a.17", "Election Safety holds with leaders in different terms", { rules: [3, 9] }, () => {
@@ -228,6 +236,11 @@ group("8a", "Properties", () => {
       )
 
       assertBroken("a leader loses an entry", transitionOf({ before, after: { id: "n1", log: logOf(2, 7) } }))
+
+      assertHolds(
+        "a leader steps down within its term, and loses entries in the same step",
+        transitionOf({ before, after: { id: "n1", role: "follower", log: logOf(2) } }),
+      )
     },
   )
 

@@ -3,25 +3,26 @@
 import { test, group } from "#suite"
 import type { Log } from "../../../projects/03-planning/contract.ts"
 import { compacted, logOf, server } from "../../support/raft/build.ts"
-import { transitionOf, otherCommandAt, reread, logOfObjects } from "../support/transitions.ts"
+import { transitionOf, otherCommandAt, reread, logOfObjects, logOfOneCommand } from "../support/transitions.ts"
 import { verdictsOf } from "../support/verdicts.ts"
 
 /**
  * Checks that Log Matching gives this verdict on two logs. The logs are tried on different servers and in both orders,
- * since the verdict must not depend on which server has which log, or on which log changed last.
+ * since the verdict must not depend on which server has which log, on which log changed last, or on whether the
+ * servers are in the same term.
  */
 function assertLogs(verdict: "holds" | "broken", label: string, first: Log, second: Log): void {
   const { assertHolds, assertBroken } = verdictsOf("Log Matching")
   const expect = verdict === "holds" ? assertHolds : assertBroken
   const placements = [
-    { id: "n1", log: first, otherId: "n3", otherLog: second },
-    { id: "n3", log: second, otherId: "n1", otherLog: first },
-    { id: "n3", log: second, otherId: "n2", otherLog: first },
+    { id: "n1", log: first, otherId: "n3", otherLog: second, currentTerm: 9 },
+    { id: "n3", log: second, otherId: "n1", otherLog: first, currentTerm: 9 },
+    { id: "n3", log: second, otherId: "n2", otherLog: first, currentTerm: 10 },
   ]
 
-  for (const { id, log, otherId, otherLog } of placements) {
+  for (const { id, log, otherId, otherLog, currentTerm } of placements) {
     const before = [server(otherId, { currentTerm: 9, log: otherLog })]
-    expect(label, transitionOf({ before, after: { id, currentTerm: 9, log } }))
+    expect(label, transitionOf({ before, after: { id, currentTerm, log } }))
   }
 }
 
@@ -52,6 +53,13 @@ group("8a", "Properties", () => {
     )
 
     assertLogs("holds", "the last entries have different terms", otherCommandAt(2, logOf(2, 7)), logOf(2, 8))
+
+    assertLogs(
+      "broken",
+      "the commands are objects that differ only in a nested value",
+      otherCommandAt(1, logOf(7), { set: { x: 1 } }),
+      otherCommandAt(1, logOf(7), { set: { x: 2 } }),
+    )
   })
 
   test(
@@ -85,6 +93,13 @@ group("8a", "Properties", () => {
       )
 
       assertLogs("holds", "the logs do not match again after they diverge", logOf(1, 2, 6), logOf(1, 3, 7))
+
+      assertLogs(
+        "broken",
+        "entry 2 matches, entry 1 differs only in its term",
+        logOfOneCommand(2, 7),
+        logOfOneCommand(3, 7),
+      )
     },
   )
 

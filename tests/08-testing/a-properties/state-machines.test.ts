@@ -2,7 +2,7 @@
 // The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
 import { test, group } from "#suite"
 import { compacted, entries, logOf, server } from "../../support/raft/build.ts"
-import { transitionOf, otherCommandAt, reread, logOfObjects } from "../support/transitions.ts"
+import { transitionOf, otherCommandAt, reread, logOfObjects, logOfOneCommand } from "../support/transitions.ts"
 import { verdictsOf } from "../support/verdicts.ts"
 
 group("8a", "Properties", () => {
@@ -83,6 +83,15 @@ group("8a", "Properties", () => {
         before: [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 2 })],
         after: { id: "n2", lastApplied: 3 },
         history,
+      }),
+    )
+
+    assertBroken(
+      "the same command at index 1, but from a different term",
+      transitionOf({
+        before: [server("n2", { currentTerm: 9, log: logOfOneCommand(2), commitIndex: 1 })],
+        after: { id: "n2", lastApplied: 1 },
+        history: { applied: logOfOneCommand(1).entries },
       }),
     )
   })
@@ -183,6 +192,11 @@ group("8a", "Properties", () => {
         after: { id: "n2", lastApplied: 3 },
         history,
       }),
+    )
+
+    assertHolds(
+      "its log ends before its lastApplied",
+      transitionOf({ before, after: { id: "n2", log: logOf(1, 2) }, history }),
     )
   })
 })

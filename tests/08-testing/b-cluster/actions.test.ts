@@ -218,6 +218,8 @@ group("8b", "The cluster", () => {
       after: [m1, m2, m3],
       inAnyOrder: true,
     })
+
+    assertAct({ inFlight: [m1], action: duplicate(m1), sends: [m3], receives: ["n2", m1], after: [m1, m3] })
   })
 
   test("8b.9", "`drop` removes the message, and no server receives it", { rules: [15] }, () => {
@@ -261,11 +263,12 @@ group("8b", "The cluster", () => {
 
     for (const type of ["deliver", "drop", "duplicate"] as const) {
       const world = { ...worldOf([]), inFlight: [y, x, m3] }
-      const action = JSON.parse(JSON.stringify({ type, message: x })) as Action
-      const { world: after } = actOrFail(heartbeatCounters(9), world, action)
+      const action = JSON.parse(canonicalJson({ type, message: x })) as Action
+      const after = project.act(heartbeatCounters(9), world, action)?.world
       const expected = world.inFlight.filter((message) => type === "duplicate" || message !== x)
-      const label = `${formatWorld(world)}\n${formatAction(action)}, read from a file: what is in flight`
-      assertEqual(after.inFlight.map(canonicalJson).toSorted(), expected.map(canonicalJson).toSorted(), label)
+      const label = `${formatWorld(world)}\n${formatAction(action)}, read from a file that has its fields in another order: what is in flight`
+      const got = after?.inFlight.map(canonicalJson).toSorted() ?? "`act` returned null"
+      assertEqual(got, expected.map(canonicalJson).toSorted(), label)
 
       const none = project.act(heartbeatCounters(9), { ...world, inFlight: [y] }, action)
       assertEqual(
@@ -434,6 +437,14 @@ group("8b", "The cluster", () => {
     const whole = project.replay(heartbeatCounters(9), schedule, [])
     const label = `${scenario}, no properties: violation, actions taken`
     assertEqual([whole.violation, whole.schedule.actions.length], [null, 5], label)
+
+    const crashing = scheduleOf(1, [heartbeat("n1"), crash("n1")])
+    const counted = noServer("not back at 0", ({ commitIndex }) => commitIndex === 0)
+    assertMatches(
+      project.replay(heartbeatCounters(9), crashing, [counted]).violation,
+      { property: "not back at 0" },
+      `a server whose count of heartbeats must not go back to 0\n${formatSchedule(crashing)}\nreplay: the violation`,
+    )
   })
 
   test("8b.19", "a step that throws counts as a violation", { rules: [19] }, () => {

@@ -1,9 +1,10 @@
 /** The planted bugs that the tests of `search` look for, and the check that a search has really found one. */
-import { fail, assertMatches, assertEqual, show } from "#suite"
-import type { Found, Raft, SearchOptions, Searched } from "../../../projects/08-testing/contract.ts"
+import { fail, assertMatches, assertEqual, isEqual, show } from "#suite"
+import type { Found, Raft, SearchOptions, Searched, Transition } from "../../../projects/08-testing/contract.ts"
 import { figure3, replay } from "../../support/reference.ts"
 import { project } from "./project.ts"
 import { mutantsWithBugs } from "../../support/protocols/rafts.ts"
+import { observer, stateProperty } from "../../support/protocols/toy-properties.ts"
 import { formatSchedule } from "./format.ts"
 
 /** Planted bugs that violate a Figure 3 property and are found quickly, grouped by the number of servers. */
@@ -77,6 +78,24 @@ export function assertFinds(
     `${replayScenario}: how many actions ran, up to the violation`,
   )
   return { found, searched, scenario }
+}
+
+/**
+ * Runs a search twice: to its end, and with a property that its last transition breaks. That is the way to see a whole
+ * schedule, since a search returns one only if it finds a violation.
+ */
+export function searchToLastTransition(options: SearchOptions): {
+  readonly whole: Searched
+  readonly stopped: Searched
+} {
+  const transitions: Transition[] = []
+  const whole = project.search({ ...options, properties: [observer((transition) => transitions.push(transition))] })
+
+  // This property must not count its calls, since correct code may ask it about one transition twice.
+  const last = stateProperty("not the last transition", (transition) =>
+    isEqual(transition, transitions.at(-1)) ? "the last transition" : null,
+  )
+  return { whole, stopped: project.search({ ...options, properties: [last] }) }
 }
 
 export function assertReplayable(raft: Raft, { schedule, violation }: Found, description: string): void {

@@ -60,11 +60,16 @@ export function committed(
 }
 
 /** A log in which the entry at `index` has a different command but the same term. */
-export function otherCommandAt(index: Index, log: Log): Log {
+export function otherCommandAt(index: Index, log: Log, command: Json = "another command"): Log {
   const offset = index - log.base.index - 1
   const entry = log.entries[offset]
   if (!entry) throw new Error(`no entry at index ${index}`)
-  return { ...log, entries: log.entries.with(offset, { ...entry, command: "another command" }) }
+  return { ...log, entries: log.entries.with(offset, { ...entry, command }) }
+}
+
+/** A log whose entries all have the same command, so that only their terms tell them from those of another. */
+export function logOfOneCommand(...terms: readonly Term[]): Log {
+  return { base: { index: 0, term: 0 }, entries: terms.map((term) => ({ term, command: "x" })) }
 }
 
 /** The same log, as if it had been read from a file: new objects, with their properties in a different order. */

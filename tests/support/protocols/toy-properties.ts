@@ -39,6 +39,11 @@ export function observer(onTransition: (transition: Transition) => void): Always
   })
 }
 
+/** A property that has a bug of its own, which says nothing about the Raft. */
+export const throwingProperty = stateProperty("a faulty property", () => {
+  throw new RangeError("no verdict")
+})
+
 /** A property of a state: broken when `isForbidden` is true for any server. */
 export function noServer(name: string, isForbidden: (node: RaftNode) => boolean): Always {
   return stateProperty(name, ({ nodes }) => {
