@@ -8,6 +8,7 @@ import { awaiting, test, group, assertTrue, assertRejects, assertEqual, turns, u
 import type { Controller } from "../../projects/02-traffic-light/contract.ts"
 import { FakeClock } from "../support/fake-clock.ts"
 import { project } from "./support/project.ts"
+import { slowDownSends } from "./support/slow-sends.ts"
 
 /** A fake of the lights' hardware, which records the datagrams it receives. */
 class Hardware {
@@ -283,4 +284,40 @@ group("2c", "The controller", () => {
       assertEqual(hardware.datagrams.length, before, "500 ticks, 40 presses while closing: datagrams sent after close")
     },
   )
+
+  test(
+    "2c.12",
+    "each datagram is sent only when the one before it has left",
+    { rules: [13, 14] },
+    async ({ after }) => {
+      slowDownSends(after)
+      const { clock, hardware } = await startFixture(after)
+      const scenario =
+        "`hardware.send` is slow, and a call that begins before the previous one has finished overtakes it"
+      assertEqual(
+        withoutRepeats(hardware.datagrams),
+        ["NS-R", "EW-G"],
+        `${scenario}\nthe datagrams on startup (rule 13)`,
+      )
+
+      const expected = ["NS-R", "EW-G", "EW-Y", "EW-R", "NS-G"]
+      clock.advanceSeconds(35)
+      await until("the datagrams for 35 seconds", () => withoutRepeats(hardware.datagrams).length >= expected.length)
+      assertEqual(withoutRepeats(hardware.datagrams), expected, `${scenario}\n35 seconds: the datagrams (rule 14)`)
+    },
+  )
+
+  test("2c.13", "a press waits for the ticks that came before it", { rules: [15] }, async ({ after }) => {
+    slowDownSends(after)
+    const { clock, hardware, controller } = await startFixture(after)
+    clock.advanceSeconds(220)
+    hardware.send("NS-B", controller.port)
+
+    // After two cycles, east-west has been green for 20 seconds, so the press turns it yellow.
+    const cycle = ["EW-Y", "EW-R", "NS-G", "NS-Y", "NS-R", "EW-G"]
+    const expected = ["NS-R", "EW-G", ...cycle, ...cycle, "EW-Y"]
+    const scenario = "220 ticks at once, and then NS-B while their effects are still being sent"
+    await until(`the last EW-Y after ${scenario}`, () => withoutRepeats(hardware.datagrams).length >= expected.length)
+    assertEqual(withoutRepeats(hardware.datagrams), expected, `${scenario}: the datagrams`)
+  })
 })
