@@ -1,5 +1,5 @@
 /**
- * Tests that a damaged journal is refused (rule 17), and that the journal's file name survives a crash (rule 43). The
+ * Tests that a damaged journal is refused (rule 17), and that an opened journal is safely on the disk (rule 43). The
  * format is the student's choice, so the tests let the journal write its lines, and then corrupt them.
  */
 import { test, TestFailure, group, assertTrue, rethrow, assertEqual, show } from "#suite"

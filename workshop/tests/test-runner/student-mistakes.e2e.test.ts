@@ -120,7 +120,7 @@ function smallestSolutionOf(stage: Stage) {
 // `verify` checks that the required tests need no optional export. But a required export can have optional rules too.
 // The planted bugs here break only such rules, so the required tests must still pass.
 test.each([
-  ["10", /^10[be]/, ["journal-open-no-fsync", "journal-name-not-fsynced", "trusts-match-index"]],
+  ["10", /^10[be]/, ["trusts-match-index"]],
   ["11", /^11c/, ["snap-resends-every-heartbeat"]],
 ])("project %s passes the required tests %s without their optional rules", async (n, groups, bugs) => {
   const stage = parseStage(n)
