@@ -30,7 +30,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     assertRunsMatchModel({ firstSeed: 1, count: 12, hasSessions: false })
   })
 
-  // This is a separate test because sessions are added only in lesson step 3 of the spec.
+  // This is a separate test because sessions are added only in step 4 of the spec.
   test(
     "10b.19",
     "in random runs, requests of sessions take the same path as all others",

@@ -53,7 +53,7 @@ group("11a", "The disk", () => {
     crashes.restartEachTime()
   })
 
-  test("11a.6", "entries are compared by value, not by identity", { rules: [2] }, () => {
+  test("11a.6", "a state is restored even if it shares no objects with the one before", { rules: [2] }, () => {
     crashes.afterEachSave("the power fails", structuredClone)
   })
 

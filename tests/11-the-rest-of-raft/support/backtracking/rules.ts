@@ -8,7 +8,7 @@ import { lastIndex, termAt } from "../../../support/reference.ts"
 import { failProperty } from "../../../support/simulated-cluster/safety-monitor.ts"
 import type { ObservedStep } from "../configurations.ts"
 
-/** Fails if the step violates rule 8 and 9 or 9. */
+/** Fails if the step violates one of rules 8 to 10. */
 export function checkBacktracking(step: ObservedStep): void {
   const { before, event } = step
   if (event.type === "AppendEntries" && event.term >= before.currentTerm) checkConflict(step, event)

@@ -28,7 +28,7 @@ const upperTolerance = 1.1
  */
 type State = "probe" | "replicate" | "either"
 
-/** A model of rules 52, 54 and 55, and 72 to 74. */
+/** A model of rules 50 to 55. */
 export class FlowModel {
   readonly #walk: RandomWalk
   readonly #states = new Map<ServerId, State>()
