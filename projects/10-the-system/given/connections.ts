@@ -51,7 +51,7 @@ export class Connections {
 
   /**
    * Sends a command, connecting first if necessary. Never rejects.
-   * @param until  when to stop waiting for the reply, as a timestamp like `Date.now()`
+   * @param until  when to stop waiting for the reply, as a time on the clock of `Date.now()` or `performance.now()`
    */
   async send(address: Address, words: readonly string[], until: number): Promise<Sent> {
     if (this.#isClosed) return { type: "not-sent", why: "the client is closed" }
@@ -100,7 +100,7 @@ export class Connections {
 async function withDeadline<T>(until: number, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const tooLate = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error("timed out waiting for a reply")), Math.max(0, until - Date.now()))
+    timer = setTimeout(() => reject(new Error("timed out waiting for a reply")), Math.max(0, timeLeft(until)))
   })
 
   try {
@@ -108,4 +108,13 @@ async function withDeadline<T>(until: number, promise: Promise<T>): Promise<T> {
   } finally {
     clearTimeout(timer)
   }
+}
+
+/**
+ * The milliseconds until a time on either of the clocks that rule 34 allows. The two cannot be confused, because
+ * `Date.now()` counts from 1970, and `performance.now()` from the start of this process.
+ */
+function timeLeft(until: number): number {
+  const isSince1970 = until > Date.now() / 2
+  return until - (isSince1970 ? Date.now() : performance.now())
 }
