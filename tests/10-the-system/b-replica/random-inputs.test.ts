@@ -238,7 +238,7 @@ class RandomRun {
     const lines = ["INCR n", "INCR n", "GET n", "GET none", `SET n ${client}`, "SET n 0", "DEL n", "NOPE"]
     const sequence = Math.max(1, Math.floor(this.#clients / 4)) // grows slowly, so that numbers are repeated
     const extra = this.#hasSessions
-      ? [open, once("INCR m", { session: "1", sequence })]
+      ? [open, ...["INCR m", "GET m"].map((line) => once(line, { session: "1", sequence }))]
       : [plain("INCR m"), plain("GET m")]
 
     const requests: readonly Request[] = [...lines.map(plain), odd, ...extra]

@@ -6,6 +6,7 @@
  * A server is n1 of three unless a test says otherwise, and "a", "b" and so on are clients.
  */
 import { test, exactly, group, assertMatches, assertEqual, show } from "#suite"
+import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Output } from "../../../projects/10-the-system/contract.ts"
 import { leader, logOf, sent, sentOfType, server } from "../../support/raft/build.ts"
 import {
@@ -25,7 +26,7 @@ import { addresses, once, open } from "../../support/store/requests.ts"
 import { bulk, integer, ok } from "../../support/store/values.ts"
 import { mixedWords, project } from "../support/project.ts"
 import { serviceOf } from "../support/replica/model.ts"
-import { type TestReplica, startCandidate, startFollower, startLeader } from "../support/replica/replicas.ts"
+import { TestReplica, startCandidate, startFollower, startLeader } from "../support/replica/replicas.ts"
 
 group("10b", "The replica", () => {
   test("10b.1", "a replica starts with the given node, nothing applied, and no waiting clients", { rules: [3] }, () => {
@@ -67,7 +68,7 @@ group("10b", "The replica", () => {
     n1.assertNoReplies()
   })
 
-  test("10b.4", "a single server commits and replies immediately", { rules: [5] }, () => {
+  test("10b.4", "a single server commits and replies immediately", { rules: [5, 8] }, () => {
     const n1 = startLeader({ currentTerm: 5, voters: ["n1"] })
     n1.handle(request("a", "INCR n"))
     n1.assertReplies({ a: integer(1) })
@@ -534,6 +535,39 @@ group("10b", "The replica", () => {
       n1 = startLeader({ currentTerm: 5, log: logOf(1, 1, 1, 1), matchIndex: { n2: 2, n3: 1 } })
       n1.handle(refusalFrom("n2"))
       n1.assertMatchIndex({ n2: 0, n3: 1 })
+    },
+  )
+
+  test(
+    "10b.26",
+    "a request goes through the log, whatever the machine knows of its session",
+    { rules: [4, 5, 9] },
+    () => {
+      // The machine learns about sessions only in step 4, so this one is put straight into its state.
+      const sessions = { "1": { sequence: 2, reply: integer(7), used: 0 } }
+      const startWithSession = (node: RaftNode): TestReplica => {
+        const replica = project.startReplica<string>(node)
+        const machine = { ...replica.service.machine, opened: 1, sessions }
+        return new TestReplica({ ...replica, service: { ...replica.service, machine } })
+      }
+
+      for (const line of ["GET n", "EXISTS n", "KEYS *", "INCR n"]) {
+        // These are a new command, a retry, and a command that is too late.
+        for (const sequence of [3, 2, 1]) {
+          const inSession = once(line, { session: "1", sequence })
+
+          const n1 = startWithSession(leader("n1"))
+          for (const client of ["a", "b"]) {
+            n1.handle(request(client, inSession))
+            n1.assertNoReplies()
+            n1.assertAppended(inSession)
+          }
+
+          const n2 = startWithSession(server("n2", { currentTerm: 1, leader: "n3" }))
+          n2.handle(request("a", inSession))
+          n2.assertReplies({ a: movedTo("10.0.0.3:8003") })
+        }
+      }
     },
   )
 })

@@ -71,6 +71,8 @@ export class Disk {
   failReadAt = Number.POSITIVE_INFINITY
   /** Whether a call has failed because of `failAt`, `isFull` or `failReadAt`. */
   hasFailed = false
+  /** The last change that has failed, for failure messages. */
+  failedChange = ""
 
   /** Every version of the folder's file names since the folder was last fsynced. */
   #nameVersions: readonly Names[]
@@ -216,6 +218,7 @@ export class Disk {
     if (!fails) return make()
 
     this.hasFailed = true
+    this.failedChange = call
     makeHalf?.()
     throw systemError("ENOSPC", "no space left on device")
   }

@@ -1,7 +1,7 @@
 /** What the tests of the journal (project 10) and of the storage (project 11) share, besides `Disk` and `Crashes`. */
 import { assertTrue } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
-import type { Disk, CrashEffects } from "./disk.ts"
+import { Disk, type CrashEffects } from "./disk.ts"
 
 /** An open journal or storage. */
 export interface OpenStore<S> {
@@ -56,6 +56,27 @@ export function tryIfDiskFails<T>(disk: Disk, body: () => T): T | undefined {
   }
 }
 
+/** Repeats `body` so that its first change to the folder fails, then its second, and so on. It must throw that error. */
+export function checkErrorsGetThrough(description: string, body: (disk: Disk) => void): void {
+  for (let fails = 0; ; fails++) {
+    const disk = new Disk()
+    disk.failAt = fails
+
+    let got = "no error"
+    try {
+      body(disk)
+    } catch (failure) {
+      if (!disk.hasFailed) throw failure
+      got = ""
+      for (let error = failure; error instanceof Error; error = error.cause) got += `${error.message}\n`
+    }
+    if (!disk.hasFailed) return
+
+    const scenario = `${description}; change ${fails + 1} to the folder (${disk.failedChange}) fails once`
+    assertTrue(got.includes("ENOSPC"), { scenario, expected: "the folder's error, ENOSPC", got })
+  }
+}
+
 export function formatSaves(count: number): string {
   return count === 1 ? "1 state saved" : `${count} states saved, one after another`
 }
@@ -99,7 +120,7 @@ export const oddCommands: readonly Json[] = [
 
 /**
  * Saves `next`, which differs little from `saved`. Fails if the cost of the save grows with the log: if it writes or
- * reads 1,000 bytes, or looks at 100 entries.
+ * reads 1,000 bytes, or compares the two logs at dozens of indexes.
  */
 export function checkCost<S extends { readonly log: Log }>(
   disk: Disk,
@@ -109,25 +130,34 @@ export function checkCost<S extends { readonly log: Log }>(
   scenario: string,
 ): void {
   const start = disk.written + disk.bytesRead
-  const { before, after, entryReads } = withCountedReads(saved, next)
+  const { before, after, switches } = withCountedSwitches(saved, next)
   opened.save(before, after)
 
   const bytes = disk.written + disk.bytesRead - start
   assertTrue(bytes < 1_000, { scenario, expected: "less than 1,000 bytes written or read", got: `${bytes} bytes` })
-  assertTrue(entryReads() < 100, {
+  assertTrue(switches() < 100, {
     scenario,
-    expected: "a look at only the last few entries",
-    got: `${entryReads()} looks at entries`,
+    expected: "a comparison of only the last few entries",
+    got: `${switches()} looks at the old and the new log in turn`,
   })
 }
 
-/** Returns equal states whose logs count how often an entry is looked at. A log that they share stays shared. */
-function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) {
-  let entryReads = 0
+/**
+ * Returns equal states that count how often a look at one log's entries follows a look at the other's. It would be
+ * unfair to count every look, because project 4 allows `termAt` and `entriesFrom` to scan a log. A log that the states
+ * share stays shared.
+ */
+function withCountedSwitches<S extends { readonly log: Log }>(before: S, after: S) {
+  let switches = 0
+  let lastRead: Log["entries"] | undefined
+
   const watch = ({ base, entries }: Log): Log => {
     const get = (target: Log["entries"], key: string | symbol): unknown => {
       const isIndex = typeof key === "string" && /^\d/.test(key)
-      if (isIndex) entryReads++
+      if (isIndex && target !== lastRead) {
+        switches++
+        lastRead = target
+      }
       return Reflect.get(target, key)
     }
     // Freeze the log here, so that the suite skips it. The suite deeply freezes the arguments of the student's
@@ -139,6 +169,6 @@ function withCountedReads<S extends { readonly log: Log }>(before: S, after: S) 
   return {
     before: { ...before, log },
     after: { ...after, log: after.log === before.log ? log : watch(after.log) },
-    entryReads: () => entryReads,
+    switches: () => switches,
   }
 }

@@ -169,6 +169,13 @@ export class WatchedEngine {
       const word = reply.type === "error" ? (reply.value.split(" ")[0] ?? "") : "OK"
       replies.got.push(replies.due === "an error" && reply.type === "error" ? "an error" : word)
       if (word === "OK") replies.due ??= "OK"
+      if (word === "UNKNOWN" && replies.due === null) {
+        this.#noteProblem(
+          28,
+          `a giveUp for ${name}, which the replica answers`,
+          "UNKNOWN, although the replica has not said so",
+        )
+      }
       this.#recordExecuted(`reply ${name} ${word}`)
     }
 
