@@ -6,7 +6,7 @@ import { test, group, assertTrue } from "#suite"
 import { Disk } from "../../support/disk/disk.ts"
 import { formatSaves } from "../../support/disk/stores.ts"
 import { withFlippedBits, checkDamaged, startsWith, withFile } from "../support/disk/damaged-files.ts"
-import { crashes, openOn } from "../support/disk/saved-states.ts"
+import { crashes, openFrom, openOn } from "../support/disk/saved-states.ts"
 
 /** The distance between the bytes that a test damages. To save time, it is 4 in a long file. */
 const stride = (length: number): number => (length > 300 ? 4 : 1)
@@ -149,4 +149,60 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       }
     },
   )
+
+  test(
+    "11a.36",
+    "if a file has lost bytes that it had when it was renamed, the storage refuses to open",
+    { rules: [7] },
+    () => {
+      const disk = new Disk()
+      const folder = disk.open()
+      const lengthsWhenRenamed = new Map<string, number>()
+      const storage = openFrom({
+        ...folder,
+        rename: (from, to) => {
+          folder.rename(from, to)
+          lengthsWhenRenamed.set(to, folder.read(to).length)
+        },
+      })
+
+      // Save 7 has the first snapshot.
+      for (const { before, after, saveNumber } of crashes.saves.slice(0, 8)) {
+        storage.save(before, after)
+
+        for (const [name, bytes] of disk.files) {
+          const length = lengthsWhenRenamed.get(name) ?? 0
+          if (length === 0) continue
+
+          for (const left of [0, 1, Math.floor(length / 2), length - 1]) {
+            const scenario = `${formatSaves(saveNumber)}; ${name} had ${length} bytes when it got that name, and now has ${left}`
+            checkDamaged(withFile(disk.files, name, bytes.subarray(0, left)), [after], name, scenario)
+          }
+        }
+      }
+    },
+  )
+
+  test("11a.37", "a torn save is discarded with `truncate`", { rules: [7] }, () => {
+    for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([3])) {
+      if (bytes.length === length) continue
+
+      const folder = new Disk(withFile(files, name, bytes.subarray(0, length + 3))).open()
+      const truncated: string[] = []
+      const storage = openFrom({
+        ...folder,
+        truncate: (file, newLength) => {
+          folder.truncate(file, newLength)
+          truncated.push(file)
+        },
+      })
+      storage.save(storage.saved, after)
+
+      assertTrue(truncated.includes(name), {
+        scenario: `only 3 bytes of save ${saveNumber} are on disk; the storage is reopened, and saves again`,
+        expected: `a call of \`truncate\` for ${name}`,
+        got: "none",
+      })
+    }
+  })
 })

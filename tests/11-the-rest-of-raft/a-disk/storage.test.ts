@@ -5,8 +5,8 @@ import type { Saved, Storage } from "../../../projects/11-the-rest-of-raft/contr
 import { tempFolder } from "../../support/real-cluster/cluster.ts"
 import { servers } from "../../support/raft/build.ts"
 import { Disk } from "../../support/disk/disk.ts"
-import { checkCost, formatSaves, oddCommands } from "../../support/disk/stores.ts"
-import { crashes, openFrom, openOn, savedStates, withSnapshot } from "../support/disk/saved-states.ts"
+import { checkCost, checkErrorsGetThrough, formatSaves, oddCommands } from "../../support/disk/stores.ts"
+import { crashes, logAfter, openFrom, openOn, savedStates, withSnapshot } from "../support/disk/saved-states.ts"
 import { project } from "../support/project.ts"
 
 /** The path of a new folder on the real disk. */
@@ -43,6 +43,25 @@ group("11a", "The disk", () => {
 
   test("11a.3", "the term, vote, log and snapshot are restored after each save", { rules: [2] }, () => {
     crashes.afterEachSave("killed")
+
+    // Each of these states is easily taken for the one before it.
+    const disk = new Disk()
+    const storage = openOn(disk)
+    const base = { index: 9, term: 1 }
+    const first = { ...withSnapshot(storage.saved, base, "data", { entryCount: 1 }), currentTerm: 2 }
+    const replaced = { ...first, log: logAfter(base, 2) }
+    const compacted = { ...withSnapshot(first, { index: 12, term: 1 }, "data"), currentTerm: 2 }
+    storage.save(storage.saved, first)
+
+    storage.save(first, replaced)
+    crashes.checkRestored(crashes.restoredFrom(disk.files), [replaced], "a save only replaces the last entry")
+
+    storage.save(replaced, compacted)
+    crashes.checkRestored(
+      crashes.restoredFrom(disk.files),
+      [compacted],
+      "a new snapshot has the old one's term and data",
+    )
   })
 
   test("11a.4", "when `save` returns, the file and its directory entry are on disk", { rules: [2] }, () => {
@@ -201,6 +220,21 @@ group("11a", "The disk", () => {
     )
 
     checkRealFolder(newRealPath(cleanUp))
+  })
+
+  test("11a.34", "`close` closes the folder", { rules: [3] }, () => {
+    const disk = new Disk()
+    openOn(disk).close()
+    assertEqual(disk.closed > 0, true, "after `close`: whether the folder is closed")
+  })
+
+  test("11a.35", "an error from the folder is let through, and the call is not tried again", { rules: [6] }, () => {
+    checkErrorsGetThrough("a new storage is opened, and saves a term and then a snapshot", (disk) => {
+      const storage = openOn(disk)
+      const inTerm1 = { ...storage.saved, currentTerm: 1 }
+      storage.save(storage.saved, inTerm1)
+      storage.save(inTerm1, withSnapshot(inTerm1, { index: 9, term: 1 }, "data"))
+    })
   })
 })
 

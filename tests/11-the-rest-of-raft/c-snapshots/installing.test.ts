@@ -51,6 +51,12 @@ group("11c", "Installing a snapshot", () => {
         n1.handle(installSnapshotFrom("n2", { ...upTo7, snapshotLength: 0 }))
         assertInstalledWithEmptyLog(n1, upTo7)
       })
+
+      // The log already has the snapshot's last entry, but the state machine has not seen it.
+      startingAs(follower({ chapters, log: logOf(1, 1, 2, 2, 4, 4, 4) }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", upTo7))
+        assertInstalledWithEmptyLog(n1, upTo7)
+      })
     },
   )
 
@@ -87,6 +93,14 @@ group("11c", "Installing a snapshot", () => {
         assertChunkReply(n1, { lastIncludedIndex: 7, installed: true })
         assertSnapshot(n1, upTo7)
         assertRestored(n1, { lastIncludedIndex: 7 })
+      })
+
+      // The follower compacts its own log between two chunks.
+      startingAs(follower({ chapters, log: logOf(1, 1), commitIndex: 2 }), (n1) => {
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 100 }))
+        n1.compact()
+        n1.handle(installSnapshotFrom("n2", { ...upTo7, offset: 100, end: 300 }))
+        assertSnapshot(n1, upTo7)
       })
     },
   )
@@ -126,6 +140,11 @@ group("11c", "Installing a snapshot", () => {
 
       n1.handle(installSnapshotFrom("n2", { ...ofTerm4, offset: 100, end: 200 }))
       assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
+    })
+
+    startingAs(newLeader({ chapters, currentTerm: 6 }), (n1) => {
+      n1.handle(installSnapshotFrom("n3", { term: 4, ...ofTerm3 }))
+      n1.assertSent("InstallSnapshotResponse", { to: ["n3"], term: 6, installed: false })
     })
   })
 
@@ -526,6 +545,17 @@ group("11c", "Installing a snapshot", () => {
         assertChunkReply(n1, { lastIncludedIndex: 7, received: 200, installed: false })
       })
     }
+  })
+
+  test("11c.65", "a chunk makes a candidate a follower, which keeps its vote", { rules: [13, 14] }, () => {
+    startingAs(follower({ chapters }), (n1) => {
+      n1.handle(electionTimeout)
+      n1.ignoreResults()
+
+      n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4, end: 100 }))
+      n1.assertState({ role: "follower", leader: "n2", votedFor: "n1" })
+      n1.assertElectionTimerReset()
+    })
   })
 })
 

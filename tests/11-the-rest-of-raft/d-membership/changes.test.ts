@@ -54,7 +54,7 @@ group("11d", "Every kind of change", () => {
         const log = { ...logOf(), entries: [...entries.slice(0, kept), { term, command: null }] }
         const prevLogIndex = term === 5 ? 0 : kept // at first, n1's log is empty
         cluster.handle("n1", appendEntries(leader("n2", { currentTerm: term, log }), "n1", prevLogIndex))
-        assertEqual(cluster.node("n1").voters, voters, `${cluster.trace()}\nthe voters`)
+        assertEqual(cluster.node("n1").voters.toSorted(), voters, `${cluster.trace()}\nthe voters`)
       }
 
       overwrite({ term: 5, kept: entries.length, voters: ["n2", "n5"] })
@@ -67,7 +67,7 @@ group("11d", "Every kind of change", () => {
       const more = [only("n3", "n4"), ...filler].map((command) => ({ term: 10, command }))
       const log = { ...logOf(), entries: [...cluster.node("n1").log.entries, ...more] }
       cluster.handle("n1", appendEntries(leader("n2", { currentTerm: 10, log }), "n1", 1))
-      assertEqual(cluster.node("n1").voters, ["n3", "n4"], `${cluster.trace()}\nthe voters`)
+      assertEqual(cluster.node("n1").voters.toSorted(), ["n3", "n4"], `${cluster.trace()}\nthe voters`)
     },
   )
 

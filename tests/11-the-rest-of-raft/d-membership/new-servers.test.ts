@@ -166,7 +166,11 @@ group("11d", "New servers", () => {
 
           const { voters, oldVoters, log } = cluster.node("n1")
           const end = lastIndex(cluster.node(name).log)
-          assertEqual({ voters, oldVoters }, { voters: all, oldVoters: [] }, `${cluster.trace()}\nthe voters`)
+          assertEqual(
+            { voters: voters.toSorted(), oldVoters },
+            { voters: all.toSorted(), oldVoters: [] },
+            `${cluster.trace()}\nthe voters`,
+          )
           assertEqual(end, lastIndex(log), `${cluster.trace()}\nthe end of ${name}'s log`)
         } catch (failure) {
           const trap =

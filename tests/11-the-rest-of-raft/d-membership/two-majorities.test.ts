@@ -6,7 +6,7 @@
  * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { group, forSeeds, test } from "#suite"
-import { heartbeatTimeout, voteFrom } from "../../support/inputs.ts"
+import { heartbeatTimeout, successFrom, voteFrom } from "../../support/inputs.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { follower, followerDuringChange, leaderOfCluster } from "../support/driver/starts.ts"
@@ -127,7 +127,7 @@ group("11d", "Two majorities", () => {
         n1.assertState({ role: "leader", commitIndex: 3 })
 
         n1.heartbeatAndSettle({ times: 4 })
-        n1.assertState({ role: "follower", commitIndex: 4 })
+        n1.assertState({ role: "follower", commitIndex: 4, currentTerm: 1 })
         n1.assertRedirectsProposals()
 
         n2.winElection()
@@ -180,4 +180,17 @@ group("11d", "Two majorities", () => {
       })
     },
   )
+
+  test("11d.61", "a change goes on while the leader accepts commands", { rules: [23, 24, 25] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      n1.handle(changeMembershipTo(["n2"]))
+      n1.assertAcceptsProposals()
+
+      // Entry 3 is the joint configuration. The command after it is not committed yet.
+      n1.handle(successFrom("n2", { matchIndex: 3 }))
+      n1.assertState({ voters: ["n2"], oldVoters: [] })
+      n1.assertPeers(["n2"])
+      n1.assertAcceptsProposals()
+    })
+  })
 })

@@ -178,6 +178,13 @@ group("11e", "Reads", () => {
       n1.handle(confirmResponseFrom("n3"))
       assertReads(n1, { served: [2] })
     })
+
+    // The second read arrives after the first round has started.
+    startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1) => {
+      for (let i = 0; i < 2; i++) n1.read()
+      n1.handleFromEach(["n2", "n3"], (id) => confirmResponseFrom(id, { round: nthRound(n1, 1) }))
+      assertReads(n1, { waiting: [2] })
+    })
   })
 
   test("11e.10", "replies from an earlier term do not count, regardless of their round", { rules: [32] }, () => {

@@ -6,7 +6,7 @@
  * `../support/driver/driver.ts` explains this, the starts and the default values.
  */
 import { group, forSeeds, test } from "#suite"
-import { appendEntriesFrom, electionTimeout, heartbeatTimeout, successFrom } from "../../support/inputs.ts"
+import { appendEntriesFrom, electionTimeout, heartbeatTimeout, successFrom, voteFrom } from "../../support/inputs.ts"
 import { logOf } from "../../support/raft/build.ts"
 import { runFullSchedule } from "../support/clusters/schedule.ts"
 import { startingAs } from "../support/driver/driver.ts"
@@ -15,6 +15,7 @@ import { changeMembershipTo, confirmResponseFrom, proposal } from "../support/in
 import { deliverUntil } from "../support/membership/configuration-entries.ts"
 import {
   assertNamesNoLeaderBut,
+  assertNotReadable,
   assertReads,
   assertServedAfterApplying,
   nthRound,
@@ -235,4 +236,38 @@ group("11e", "Reads that wait", () => {
       runFullSchedule({ seed, voters: 3, spare: 2, steps: 250, chapters: ["reads", "membership", "transfer"] })
     })
   })
+
+  test("11e.54", "a round that some have confirmed goes on after a heartbeat", { rules: [32, 34] }, () => {
+    startingAs(leaderOfCluster({ chapters, servers: 5 }), (n1, { network }) => {
+      n1.read()
+      n1.handle(confirmResponseFrom("n2"))
+      network.loseAll()
+
+      n1.handle(heartbeatTimeout)
+      network.deliverAllExcept({ to: ["n2", "n4", "n5"] })
+      assertReads(n1, { served: [1] })
+    })
+  })
+
+  test(
+    "11e.55",
+    "a leader that is elected again does not wait for the round of its previous term",
+    { rules: [35] },
+    () => {
+      startingAs(leaderOfCluster({ chapters, servers: 3 }), (n1, { network }) => {
+        n1.read()
+        n1.learnOfNewerTerm()
+        assertNotReadable(n1, { read: 1, leader: null })
+
+        network.loseAll()
+        n1.timeOut()
+        n1.handleFromEach(["n2", "n3"], (id) => voteFrom(id, { voteGranted: true }))
+        n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: "last" }))
+
+        n1.read()
+        n1.handleFromEach(["n2", "n3"], (id) => confirmResponseFrom(id))
+        assertReads(n1, { served: [2] })
+      })
+    },
+  )
 })

@@ -14,6 +14,7 @@ import {
   changeMembershipTo,
   confirmResponseFrom,
   minimumElectionTimeout,
+  preVoteFrom,
   preVoteResponseFrom,
   proposal,
   snapshotResponseFrom,
@@ -111,6 +112,18 @@ group("11f", "Check-quorum", () => {
       n1.timeOut()
       assertStillLeads(n1)
 
+      n1.timeOut()
+      assertSteppedDownInSameTerm(n1)
+    })
+
+    // A reply must not put the next check off, and a request is not a reply.
+    startingAs(start, (n1) => {
+      n1.handle(electionTimeout)
+      n1.ignoreResults()
+      n1.handle(successFrom("n2", { matchIndex: 0 }))
+      n1.assertElectionTimerNotReset()
+
+      n1.handleFromEach(["n3", "n4", "n5"], (id) => preVoteFrom(id))
       n1.timeOut()
       assertSteppedDownInSameTerm(n1)
     })

@@ -32,6 +32,8 @@ group("11f", "Leader stickiness", () => {
 
         n1.handle(requestVoteFrom("n2", { term: 90_000, lastLogIndex: 9, lastLogTerm: 9 }))
         n1.handle(preVoteFrom("n2", { term: 90_000, lastLogIndex: 9, lastLogTerm: 9 }))
+        n1.handle(requestVoteFrom("n3", { term: 4 }))
+        n1.handle(preVoteFrom("n3", { term: 4 }))
         n1.assertNoEffects()
         n1.assertState({ currentTerm: 5 })
       })

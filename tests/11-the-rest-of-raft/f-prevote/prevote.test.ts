@@ -10,7 +10,7 @@ import { appendEntriesFrom, electionTimeout, requestVoteFrom } from "../../suppo
 import { compacted, logOf } from "../../support/raft/build.ts"
 import { logsOfOneCluster } from "../../support/raft/two-logs.ts"
 import { startingAs } from "../support/driver/driver.ts"
-import { followerInPreVote, followerOfSilentLeader } from "../support/driver/starts.ts"
+import { follower, followerInPreVote, followerOfSilentLeader } from "../support/driver/starts.ts"
 import {
   confirmFrom,
   installSnapshotFrom,
@@ -90,6 +90,15 @@ group("11f", "Pre-vote", () => {
         leadershipTransfer: undefined,
       })
     })
+
+    // Neither of these ends the pre-vote.
+    for (const input of [preVoteResponseFrom("n2", { voteGranted: false }), minimumElectionTimeout]) {
+      startingAs(followerInPreVote({ chapters, voters: ["n1", "n2", "n3"] }), (n1) => {
+        n1.handle(input)
+        n1.handle(preVoteResponseFrom("n3", { voteGranted: true }))
+        assertElectionStarted(n1)
+      })
+    }
   })
 
   test(
@@ -155,6 +164,17 @@ group("11f", "Pre-vote", () => {
       n1.handle(preVoteFrom("n2", { lastLogIndex: 2, lastLogTerm: 3 }))
       assertPreVoteGranted(n1)
       assertGrantsVotes(n1)
+    })
+
+    // The server keeps its known leader, and its own pre-vote.
+    startingAs(follower({ chapters, voters: ["n1", "n2", "n3"] }), (n1) => {
+      n1.handle(appendEntriesFrom("n3"))
+      n1.timeOut()
+      n1.handle(preVoteFrom("n2"))
+      n1.assertState({ leader: "n3" })
+
+      n1.handle(preVoteResponseFrom("n2", { voteGranted: true }))
+      assertElectionStarted(n1)
     })
   })
 

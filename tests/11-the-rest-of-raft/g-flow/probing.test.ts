@@ -31,6 +31,13 @@ group("11g", "The probe and replicate states", () => {
       n1.handle(heartbeatTimeout)
       n1.assertSent("AppendEntries", { to: ["n2", "n3"], prevLogIndex: 5, prevLogTerm: 2 })
     })
+
+    // A heartbeat is empty even if the followers lack an entry.
+    startingAs(newLeader({ chapters, log: logOf(1, 2) }), (n1) => {
+      n1.handle(proposal)
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("AppendEntries", { to: ["n2", "n3"], prevLogIndex: 2, entries: [] })
+    })
   })
 
   test("11g.2", "other servers send no heartbeats", { rules: [50] }, () => {

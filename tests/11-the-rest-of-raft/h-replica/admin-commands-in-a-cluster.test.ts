@@ -12,12 +12,16 @@ group("11h", "Admin commands", () => {
     const cluster = new ReplicaCluster({ size: 3 })
     cluster.up.delete("n2")
     cluster.assertAccepts("members n1 n3", "n2 is down")
-    assertEqual(cluster.n1.node.voters, ["n1", "n3"], "n2 is down; RAFT members n1 n3: the voters")
+    assertEqual(cluster.n1.node.voters.toSorted(), ["n1", "n3"], "n2 is down; RAFT members n1 n3: the voters")
 
     cluster.start("n4", { voters: [] })
     cluster.start("n5", { voters: [] })
     cluster.assertAccepts("members n1 n4 n5", "n1 and n3 are the voters, and n4 and n5 are new")
-    assertEqual(cluster.n1.node.voters, ["n1", "n4", "n5"], "then RAFT members n1 n4 n5, two new servers: the voters")
+    assertEqual(
+      cluster.n1.node.voters.toSorted(),
+      ["n1", "n4", "n5"],
+      "then RAFT members n1 n4 n5, two new servers: the voters",
+    )
 
     cluster.assertAccepts("transfer n4", "n1, n4 and n5 are the voters")
     assertEqual(cluster.leaders, ["n4"], "then RAFT transfer n4: the leaders")
@@ -100,7 +104,7 @@ group("11h", "Admin commands", () => {
         got: show(cluster.leaders),
       })
       assertTrue(reply.includes(leader), { scenario, expected: `a reply that names ${leader}`, got: show(reply) })
-      assertEqual(cluster.n1.node.voters, servers(4), `${scenario}: the voters`)
+      assertEqual(cluster.n1.node.voters.toSorted(), servers(4), `${scenario}: the voters`)
 
       cluster.n1.ignoreResults()
       cluster.n1.handle(request("a", "SET k v"))

@@ -15,6 +15,11 @@ export function isConfiguration(command: Json): command is Json & ConfigurationC
   return typeof command === "object" && command !== null && "type" in command && command.type === "configuration"
 }
 
+/** Returns the two lists in a form that can be compared, since no rule says in which order a server keeps them. */
+export function sortedLists({ voters, oldVoters }: Configuration): Configuration {
+  return { voters: voters.toSorted(), oldVoters: oldVoters.toSorted() }
+}
+
 /** The configurations in a server's log, in order. */
 export function configurationsIn({ log }: FullNode): readonly ConfigurationCommand[] {
   return log.entries.map(({ command }) => command).filter(isConfiguration)

@@ -18,7 +18,7 @@ export function withFlippedBits(bytes: Uint8Array, { offset, mask }: { offset: n
 export function checkDamaged(files: Files, allowed: readonly Saved[], file: string, scenario: string): string | null {
   const disk = new Disk(files)
   try {
-    crashes.checkRestored(openOn(disk).saved, allowed, scenario)
+    crashes.checkRestored(openOn(disk).saved, allowed, `${scenario}\n\`openStorage\` reports no damage`)
     return null
   } catch (failure) {
     // The suite wraps what the project throws in a TestFailure. Any other failure is not a rejection of the files.
@@ -26,7 +26,8 @@ export function checkDamaged(files: Files, allowed: readonly Saved[], file: stri
     if (!(cause instanceof Error)) throw failure
 
     const { message } = cause
-    const hasPosition = /\d/.test(message.replaceAll(file, ""))
+    const isEmpty = files.get(file)?.length === 0 // an empty file has no position to mention
+    const hasPosition = isEmpty || /\d/.test(message.replaceAll(file, ""))
     if (!message.includes(folderName) || !message.includes(file) || !hasPosition) {
       fail("wrong-result", "an error that does not say which file is damaged, or where", {
         scenario,

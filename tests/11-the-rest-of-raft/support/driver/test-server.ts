@@ -38,6 +38,7 @@ import {
   requireNumbers,
   requireSomeFields,
 } from "./usage.ts"
+import { sortedLists } from "../configurations.ts"
 
 type MessageFields<Type> = Omit<Extract<FullMessage, { type: Type }>, "type" | "from" | "to">
 
@@ -163,11 +164,11 @@ export class TestServer {
 
   // ---- Assertions about the server's state. ----
 
-  /** The server has these fields. `nextIndex` and `matchIndex` must list every follower. */
+  /** The server has these fields. `nextIndex` and `matchIndex` must list every follower, and voters are sorted. */
   assertState(expected: Partial<FullNode>): void {
     requireSomeFields(expected, Object.keys(this.node))
     for (const [name, value] of Object.entries(expected)) {
-      this.check(({ state }) => fieldClaim(state, { [name]: value }))
+      this.check(({ state }) => fieldClaim({ ...state, ...sortedLists(state) }, { [name]: value }))
     }
   }
 

@@ -129,9 +129,7 @@ function leads(expected: boolean): ClaimBuilder {
     // Add a hint for a common mistake: the student's check-quorum makes n1 a follower, and then project 7's handler
     // sees the same `electionTimeout` and starts an election.
     const hasStartedElection = !expected && role === "candidate" && currentTerm === 2
-    const why = hasStartedElection
-      ? ": after it stepped down, project 7's `electionTimeout` handler saw the same event"
-      : ""
+    const why = hasStartedElection ? " (project 7's handler sees every `electionTimeout` that no guard stops)" : ""
     return claimInWords("its role", isTrue, wanted, `a ${role} in term ${currentTerm}${why}`)
   }
 }

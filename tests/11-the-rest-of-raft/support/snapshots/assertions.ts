@@ -9,13 +9,17 @@ import type { ClaimSubject } from "../driver/recent-events.ts"
 import { assertionOf, type TestServer } from "../driver/test-server.ts"
 import { requireNoMore, requireNumbers, requireServerId, requireSomeFields } from "../driver/usage.ts"
 import type { SnapshotEnd } from "../inputs.ts"
+import { sortedLists } from "../configurations.ts"
 
 export function assertSnapshot(
   server: TestServer,
   expected: SnapshotEnd & { readonly configuration?: Configuration },
 ): void {
   requireSomeFields(expected, ["lastIncludedIndex", "lastIncludedTerm", "configuration"])
-  server.check(({ state }) => ({ label: "its snapshot", got: state.snapshot, expected }))
+  server.check(({ state: { snapshot } }) => {
+    const got = { ...snapshot, configuration: sortedLists(snapshot.configuration) }
+    return { label: "its snapshot", got, expected }
+  })
 }
 
 export function assertNoSnapshot(server: TestServer, ...more: readonly never[]): void {

@@ -27,9 +27,8 @@ export async function repeatCommand(
 }
 
 export async function changeMembers(cluster: TestCluster, ...voters: readonly string[]): Promise<void> {
-  await repeatCommand(
-    cluster,
-    ["members", ...voters],
-    async (leader) => (await cluster.console(leader, "members")) === voters.join(", "),
-  )
+  await repeatCommand(cluster, ["members", ...voters], async (leader) => {
+    const members = await cluster.console(leader, "members")
+    return members.split(", ").toSorted().join() === voters.toSorted().join()
+  })
 }
