@@ -56,7 +56,7 @@ export function tryIfDiskFails<T>(disk: Disk, body: () => T): T | undefined {
   }
 }
 
-/** Repeats `body` so that its first change to the folder fails, then its second, and so on. It must throw that error. */
+/** Makes each change to the folder fail in turn, and fails unless `body` throws that error every time. */
 export function checkErrorsGetThrough(description: string, body: (disk: Disk) => void): void {
   for (let fails = 0; ; fails++) {
     const disk = new Disk()

@@ -63,6 +63,11 @@ function secretPassages(): ReadonlyMap<string, string> {
     for (const passage of passagesOf(skeleton)) sources.delete(passage)
   }
 
+  // The student's work keeps much of the skeletons, and follows the pages.
+  for (const passage of Object.values(readSkeletons()).flatMap(passagesOf)) {
+    if (sources.get(passage)?.startsWith("tests/verification/student-work/")) sources.delete(passage)
+  }
+
   return sources
 }
 
