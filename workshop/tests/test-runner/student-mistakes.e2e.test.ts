@@ -118,41 +118,15 @@ function smallestSolutionOf(stage: Stage) {
 }
 
 // `verify` checks that the required tests need no optional export. But a required export can have optional rules too.
-// The planted bugs here break only such rules, so the required tests must still pass.
-test.each([
-  ["10", /^10[be]/, ["trusts-match-index"]],
-  ["11", /^11c/, ["snap-resends-every-heartbeat"]],
-])("project %s passes the required tests %s without their optional rules", async (n, groups, bugs) => {
-  const stage = parseStage(n)
+// The planted bug here breaks only such a rule, in a chapter that `student-work.e2e.test.ts` does not cover.
+test("the chapter on snapshots passes its required tests without its optional rule", async () => {
+  const stage = parseStage("11")
   const optional = optionalRules(readSpec(stage))
-  const edits = bugs.flatMap((id) => findBug(id, [stage]).bug.edits)
+  const { edits } = findBug("snap-resends-every-heartbeat", [stage]).bug
 
   const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
     retries: "all",
-    select: (all) => all.filter(({ id, rules }) => groups.test(id) && !rules.some((rule) => optional.has(rule))),
-    config,
-  })
-
-  expect(tests.length).toBeGreaterThan(40)
-  expect(tests.filter(({ failure }) => failure)).toEqual([])
-})
-
-test("project 9's simulator passes the required tests with a list for a clock, and without rules 48 and 49", async () => {
-  const stage = parseStage("9")
-  const optional = optionalRules(readSpec(stage))
-  const source = {
-    sourceRoot: makeSkeletonRoot(),
-    referenceProjects: [],
-    fallbackScope: stage.n,
-    edits: smallestSolutionOf(stage),
-  }
-
-  // Of the long tests, one is enough: a correct Raft under faults that overlap.
-  const wanted = /^9([a-d]|e\.[124]$)/
-
-  const tests = await runner.test(stage, source, {
-    retries: "all",
-    select: (all) => all.filter(({ id, rules }) => wanted.test(id) && !rules.some((rule) => optional.has(rule))),
+    select: (all) => all.filter(({ id, rules }) => id.startsWith("11c") && !rules.some((rule) => optional.has(rule))),
     config,
   })
 
@@ -164,7 +138,6 @@ test.each([
   { project: 1, wanted: /./ },
   { project: 2, wanted: /./ },
   { project: 3, wanted: /./ },
-  { project: 10, wanted: /^10[ad]/ },
   { project: 11, wanted: /^11h\.(61|66)$/ }, // these are optional, but must not need anything optional of project 1
 ])("project $project passes on the smallest solutions to projects 1 to 3", async ({ project, wanted }) => {
   const stage = parseStage(String(project))
