@@ -33,7 +33,7 @@ test("an infinite loop in optional work leaves only optional tests of its own gr
   const edits = [{ file: "node.ts", find, replace: `${find}for (;;);\n` }]
 
   const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
-    select: onlyTests("3a.11", "3a.12", "3b.1", "3c.1"),
+    select: onlyTests("3a.10", "3a.11", "3b.1", "3c.1"),
     maxWastedMs: 0,
     config: { timeLimits: { computing: 400, waiting: 4000 } },
   })
