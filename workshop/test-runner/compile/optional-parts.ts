@@ -10,8 +10,8 @@ export interface OptionalPart {
   /** Relative to the project's folder. */
   readonly file: string
   /**
-   * The part's rules. A test that cites one of them is a test of this part. An optional rule that no stub lists
-   * concerns all parts together, so every part has it.
+   * The part's rules. A test that cites one of them is a test of this part. An optional rule that no stub lists,
+   * and that is not for a required function, concerns all parts together, so every part has it.
    */
   readonly rules: readonly number[]
   /** The group of tests that its first rule is in. In project 11, this is its chapter. */
@@ -22,7 +22,8 @@ export interface OptionalPart {
 
 export const optionalPartsOf = memoize(async (stage: Stage): Promise<readonly OptionalPart[]> => {
   const declaredExports = (await exportsDeclaredBy(stage)).filter(({ stubs }) => stubs.length > 0)
-  const listed = new Set(declaredExports.flatMap(rulesOf))
+  const inRequiredFunctions = readSpec(stage).rules.filter((rule) => rule.isInRequiredFunction)
+  const listed = new Set([...declaredExports.flatMap(rulesOf), ...inRequiredFunctions.map(({ number }) => number)])
   const aboutAll = [...optionalRules(stage)].filter((rule) => !listed.has(rule))
 
   const optional = declaredExports.filter(({ isOptional, file }) => isOptional && !isExerciseFile(stage, file))

@@ -34,12 +34,11 @@ export function filesImplementing(stage: Stage, rules: readonly Rule[], sourceRo
   if (citing.length > 0) return [...new Set(citing)]
 
   // A rule that no skeleton cites adds to the code of the steps before it, if possible in its own group.
-  const first = rules.find(({ isGiven }) => !isGiven)
+  const [first] = prefer(rules, ({ isGiven }) => !isGiven)
   if (!first) return []
 
   const earlier = readSpec(stage).rules.filter(({ lessonStep }) => lessonStep <= first.lessonStep)
   const withFiles = earlier.filter((rule) => filesCiting(rule).length > 0)
-  return prefer(withFiles, ({ group }) => group === first.group)
-    .flatMap(filesCiting)
-    .slice(-1)
+  const inGroup = withFiles.filter(({ group }) => group === first.group)
+  return (inGroup.length > 0 || first.isGiven ? inGroup : withFiles).flatMap(filesCiting).slice(-1)
 }

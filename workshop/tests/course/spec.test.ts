@@ -104,11 +104,17 @@ test("a test is required if all of its rules are; if students can choose a chapt
 })
 
 test.each(stages.filter((stage) => !readSpec(stage).hasChapters))(
-  "project $n: each optional rule is listed by a function in the skeleton",
+  "project $n: the stubs list each rule of an optional function, and no other rule of the optional page",
   async (stage) => {
-    const optional = readSpec(stage).rules.filter(({ isOptional }) => isOptional)
-    const named = (await exportsDeclaredBy(stage)).flatMap(rulesOf)
+    const { rules } = readSpec(stage)
+    const exports = await exportsDeclaredBy(stage)
+    const named = exports.flatMap(rulesOf)
+    const namedByRequired = exports.filter(({ isOptional }) => !isOptional).flatMap(rulesOf)
 
-    expect(optional.map(({ number }) => number).filter((rule) => !named.includes(rule))).toEqual([])
+    const ofOptionalFunctions = rules.filter((rule) => rule.isOptional && !rule.isInRequiredFunction)
+    expect(ofOptionalFunctions.filter(({ number }) => !named.includes(number))).toEqual([])
+
+    const onOptionalPage = rules.filter(({ path }) => path.endsWith("/optional.md"))
+    expect(onOptionalPage.filter(({ number }) => namedByRequired.includes(number))).toEqual([])
   },
 )

@@ -27,18 +27,18 @@ test("after a trigger that never stops firing, the other tests are left undecide
   expect(nextToFix({ stage, subject: "mine", tests })?.failure?.faultyParts).toEqual(["replication.sendNewEntries"])
 })
 
-test("an infinite loop in optional work leaves only optional tests of its own group undecided, even if it comes first", async () => {
+test("an infinite loop in optional work leaves no required test and no other group undecided, even if it comes first", async () => {
   const stage = parseStage("3")
   const find = "export function describe(node: RaftNode): string {\n"
   const edits = [{ file: "node.ts", find, replace: `${find}for (;;);\n` }]
 
   const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
-    select: onlyTests("3a.10", "3a.11", "3b.1", "3c.1"),
+    select: onlyTests("3a.11", "3b.1", "3c.1"),
     maxWastedMs: 0,
     config: { timeLimits: { computing: 400, waiting: 4000 } },
   })
 
-  expect(tests.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, true, undefined, undefined])
+  expect(tests.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, undefined, undefined])
 })
 
 test("the required tests run before the optional ones, and a test of the engine alone before those of whole servers", async () => {
