@@ -19,7 +19,10 @@ export function rulesCitedBy(stage: Stage, test: Pick<TestInfo, "id" | "rules">)
   return prefer(cited, ({ group }) => group === groupOf(test))
 }
 
-/** The paths of the files in which the student implements these rules, in the order of the rules. */
+/**
+ * The paths of the files in which the student implements these rules, in the order of the rules. There are none for a
+ * step that only puts the earlier ones together.
+ */
 export function filesImplementing(stage: Stage, rules: readonly Rule[], sourceRoot: string): readonly string[] {
   // Matches a reference to the spec, such as `11, chapter 2, step 1, rules 8 and 9`.
   const citation = new RegExp(`\\b${stage.n}[a-z]?, (?:[^,]+, )*?(rules? [^.]*)`)
@@ -33,12 +36,10 @@ export function filesImplementing(stage: Stage, rules: readonly Rule[], sourceRo
   const citing = rules.flatMap(filesCiting)
   if (citing.length > 0) return [...new Set(citing)]
 
-  // A rule that no skeleton cites adds to the code of the steps before it, if possible in its own group.
-  const [first] = prefer(rules, ({ isGiven }) => !isGiven)
-  if (!first) return []
-
-  const earlier = readSpec(stage).rules.filter(({ lessonStep }) => lessonStep <= first.lessonStep)
-  const withFiles = earlier.filter((rule) => filesCiting(rule).length > 0)
-  const inGroup = withFiles.filter(({ group }) => group === first.group)
-  return (inGroup.length > 0 || first.isGiven ? inGroup : withFiles).flatMap(filesCiting).slice(-1)
+  // A rule that no skeleton cites adds to the code that its group has so far.
+  const [first] = rules
+  const earlier = readSpec(stage).rules.filter(
+    ({ group, lessonStep }) => group === first?.group && lessonStep <= first.lessonStep,
+  )
+  return earlier.flatMap(filesCiting).slice(-1)
 }
