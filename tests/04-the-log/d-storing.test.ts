@@ -1,7 +1,10 @@
 // Tests of how `appendEntries` stores new entries, and removes those that conflict.
 // The shorthand for logs and messages is explained in `support/logs.ts`.
-import { test, group } from "#suite"
+import { test, group, assertEqual } from "#suite"
+import { entries } from "../support/raft/build.ts"
+import { onFullStack } from "./support/full-stack.ts"
 import { logOf, assertAccepts } from "./support/logs.ts"
+import { sampledProject } from "./support/project.ts"
 
 group("4d", "A follower stores the entries of a message that matches", () => {
   test("4d.1", "new entries are appended right after prevIndex", { rules: [9] }, () => {
@@ -12,6 +15,13 @@ group("4d", "A follower stores the entries of a message that matches", () => {
       prevTerm: 1,
       entryTerms: [2, 3, 3],
       expected: logOf(1, 1, 2, 3, 3),
+    })
+
+    const before = logOf(1)
+    const many = entries({ firstIndex: 2, terms: Array<number>(12_000).fill(3) })
+    onFullStack(() => {
+      const { log } = sampledProject.appendEntries(before, 1, 1, many)
+      assertEqual(log.entries.length, 12_001, "a log of one entry receives 12,000 more: the number of entries")
     })
   })
 

@@ -18,6 +18,7 @@ import {
   withCommand,
 } from "./support/logs.ts"
 import { sampledProject } from "./support/project.ts"
+import { onFullStack } from "./support/full-stack.ts"
 
 /** The log with these terms, after its entries up to `baseIndex` were discarded. */
 function compactedAt(baseIndex: number, terms: readonly number[]): Log {
@@ -203,35 +204,6 @@ function areEqual(got: readonly Entry[], expected: readonly Entry[]): boolean {
   const isSame = (a: Entry, b?: Entry) => a === b || (a.term === b?.term && isEqual(a.command, b.command))
   // Call `every` on `expected`, because `got` comes from the student's code, which could override that method.
   return got.length === expected.length && expected.every((entry, i) => isSame(entry, got[i]))
-}
-
-/**
- * Calls `body` with a nearly full call stack. Code such as `push(...entries)` puts every entry on the stack, and
- * normally overflows it at about 120,000 entries. Here 10,000 are enough, which makes the test much faster.
- */
-function onFullStack(body: () => void): void {
-  const fits = (count: number): boolean => {
-    try {
-      Reflect.apply(() => undefined, undefined, Array(count))
-      return true
-    } catch {
-      return false
-    }
-  }
-
-  // Find by bisection about how many arguments fit on the stack.
-  const precision = 500
-  let most = 0
-  let tooMany = 2 ** 21
-  while (tooMany - most > precision) {
-    const count = Math.floor((most + tooMany) / 2)
-    if (fits(count)) most = count
-    else tooMany = count
-  }
-
-  // Fill the stack with unused arguments to `body`, and leave room for only this many more.
-  const freeSlots = 8_000
-  Reflect.apply(body, undefined, Array(most - freeSlots))
 }
 
 group("4h", "Properties of every log and every message", () => {

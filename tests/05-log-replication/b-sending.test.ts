@@ -33,5 +33,6 @@ group("5b", "What a leader sends", () => {
 
     5b.8 [rule 7] if the entries a follower needs have been discarded, the leader returns needSnapshot
       leader, log (5/3) 4, nextIndex n2=3 n3=7, matchIndex n2=2 n3=6 | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
+      leader, log (5/3) 4, nextIndex n2=1 n3=7, matchIndex n2=0 n3=6 | heartbeatTimeout | needSnapshot to n2, AppendEntries to n3
   `)
 })

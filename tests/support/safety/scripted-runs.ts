@@ -8,7 +8,7 @@ import * as build from "../raft/build.ts"
 import { lastIndex } from "../reference.ts"
 import { divergedLogs, repairOf } from "./diverged-logs.ts"
 import { History } from "./history.ts"
-import { batchOf, lastTermOf, type Batch } from "./logs.ts"
+import { batchOf, compactedTo, lastTermOf, type Batch } from "./logs.ts"
 import { everyVoter, hasQuorum } from "./members.ts"
 import type { ScriptedRun, Trace } from "./safety-test.ts"
 import { atEveryScale, type Scale } from "./scales.ts"
@@ -18,6 +18,7 @@ export const scriptedRuns = (): readonly ScriptedRun<WatchedStep>[] => [
   ...atEveryScale(followerScript, ["entries", "repeats", "crossing", "termGap", "largeCommand"]),
   ...atEveryScale(leaderScript, ["entries", "repeats", "crossing", "termGap", "members", "largeCommand"]),
   ...atEveryScale(electionScript, ["entries", "repeats", "crossing", "termGap", "members"]),
+  ...atEveryScale(compactedLeaderScript, ["crossing"]),
 ]
 
 const id = "n1"
@@ -97,6 +98,25 @@ function* leaderScript(scale: Scale, trace: Trace): Generator<WatchedStep> {
   for (const peer of peers) {
     if (server.node.commitIndex === commitIndex) yield* confirm(peer, lastIndex(shared) + 1)
   }
+}
+
+/**
+ * n1 leads, and has discarded its committed entries. n2 lacks the whole log, from index 1 on. n3 needs the first entry
+ * that is left, and then refuses it, so that it needs a discarded one too.
+ */
+function* compactedLeaderScript(scale: Scale, trace: Trace): Generator<WatchedStep> {
+  const { shared, newLog, newTerm: term } = divergedLogs(scale)
+  const log = compactedTo(newLog, lastIndex(shared))
+  const node = build.leader(id, { ...fieldsOf(scale, log, term), nextIndex: { n2: 1, n3: log.base.index + 1 } })
+
+  const history = new History(log.base)
+  history.record(term, log)
+  const server = new WatchedServer(node, history, trace)
+
+  yield* server.receive({ type: "heartbeatTimeout" })
+  yield* server.receive(build.refusalReply({ from: "n3", to: id, term }))
+  yield* server.receive({ type: "propose", command: "x" })
+  yield* server.receive({ type: "heartbeatTimeout" })
 }
 
 /** n1 was the leader in an earlier term, and still has its matchIndex from then. It becomes the leader again. */
