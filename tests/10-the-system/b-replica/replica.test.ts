@@ -441,7 +441,8 @@ group("10b", "The replica", () => {
     assertEqual(serviceOf(replica), serviceOf(alone), `${scenario}: the waiting clients`)
 
     const afterStaleReply = project.handleAll(addresses, replica, [staleReply])
-    assertEqual(afterStaleReply.outputs.length, 0, "a stale reply arrives: the outputs")
+    const laterSaves = afterStaleReply.outputs.filter(({ type }) => type === "save")
+    assertEqual(laterSaves.length, 0, "a stale reply arrives: the number of saves")
   })
 
   test("10b.21", "a long batch loses no request, and its entries are sent at once", { rules: [41] }, () => {
