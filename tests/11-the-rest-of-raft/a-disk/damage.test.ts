@@ -184,7 +184,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   )
 
   test("11a.37", "a torn save is discarded with `truncate`", { rules: [7] }, () => {
-    for (const { after, saveNumber, files, name, bytes, length } of crashes.appendedFiles([3])) {
+    for (const { saveNumber, files, name, bytes, length } of crashes.appendedFiles([3])) {
       if (bytes.length === length) continue
 
       const folder = new Disk(withFile(files, name, bytes.subarray(0, length + 3))).open()
@@ -196,7 +196,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
           truncated.push(file)
         },
       })
-      storage.save(storage.saved, after)
+      storage.save(storage.saved, { ...storage.saved, currentTerm: 9, votedFor: null })
 
       assertTrue(truncated.includes(name), {
         scenario: `only 3 bytes of save ${saveNumber} are on disk; the storage is reopened, and saves again`,

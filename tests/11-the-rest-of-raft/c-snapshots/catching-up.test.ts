@@ -165,7 +165,7 @@ group("11c", "Catching up from a snapshot", () => {
     })
   })
 
-  test("11c.55", "a server that falls behind again is sent the next snapshot", { rules: [13, 15] }, () => {
+  test("11c.55", "a server that falls behind again is sent the next snapshot", { rules: [13, 15, 18] }, () => {
     startingAs(leaderOfCluster({ chapters, servers: 3, snapshotLength: 70_000 }), (n1, { n3, network }) => {
       for (const lastIncludedIndex of [3, 5]) {
         network.partition("n3")
@@ -182,7 +182,7 @@ group("11c", "Catching up from a snapshot", () => {
   test(
     "11c.56",
     "a server that is not yet a voter is sent the snapshot, even by a single voter",
-    { rules: [15] },
+    { rules: [15, 18] },
     () => {
       const start = leaderOfCluster({
         chapters: ["snapshots", "membership"],
