@@ -10,7 +10,7 @@ import { exerciseTestedBy } from "../../course/exercises.ts"
 import { groupOf, isOptional } from "../../course/required.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { readSpec } from "../../course/spec.ts"
-import { stages, type Stage } from "../../course/stages.ts"
+import { simulationStage, stages, type Stage } from "../../course/stages.ts"
 import { filesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { codeSourceFor, subjectFromFiles } from "../../test-runner/compile/code-source.ts"
@@ -46,15 +46,33 @@ function isWritten(stage: Stage, info: TestInfo): boolean {
   return !spec.hasChapters || writtenChapters.includes(groupOf(info))
 }
 
-test.each(stages)("the student's project $n passes on their own earlier projects", async (stage) => {
-  const subject = subjectFromFiles("student", stage, projectFiles())
+async function expectToPass(
+  stage: Stage,
+  files: ReadonlyMap<string, string>,
+  isSelected: (info: TestInfo) => boolean,
+): Promise<void> {
+  const subject = subjectFromFiles("student", stage, files)
 
   const tests = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
     retries: "all",
     config: { thoroughness: 0.1 }, // fewer random examples, but a student's time limits
-    select: (all) => all.filter((info) => isWritten(stage, info)),
+    select: (all) => all.filter(isSelected),
   })
 
   expect(tests).not.toEqual([])
   expect(tests.filter(({ failure }) => failure)).toEqual([])
+}
+
+test.each(stages)("the student's project $n passes on their own earlier projects", async (stage) => {
+  await expectToPass(stage, projectFiles(), (info) => isWritten(stage, info))
+})
+
+test("invariants that follow project 8's rules literally are fast enough for whole simulations", async () => {
+  const files = new Map(projectFiles())
+  files.set(
+    "projects/08-testing/properties.ts",
+    files.get("projects/08-testing/properties-literal.ts") ?? expect.fail(),
+  )
+
+  await expectToPass(simulationStage, files, (info) => groupOf(info) === "9e")
 })
