@@ -19,7 +19,7 @@ export const hasDefaultVoters = ({ voters }: RaftNode): boolean => voters.join()
 /**
  * Describes a server on one line. Fields that have their default value are left out. All others are shown, since any of
  * them may be the cause of a failure.
- * @param more  further facts. They come before a leader's indexes, which a small screen may cut off
+ * @param more  further facts. They come before a leader's indexes
  */
 export function formatNode(node: RaftNode, more: readonly string[] = []): string {
   const { id, role, currentTerm, votedFor, log, commitIndex, lastApplied, leader } = node

@@ -265,7 +265,8 @@ export class SuiteRun {
 
   /** Optional parts are independent of each other, so a timeout in one does not keep the others from being tested. */
   #failureStatsFor(test: TestInfo): FailureStats {
-    return this.#failureStatsIn(isOptional(specOf(this.#settings.stage), test) ? groupOf(test) : this.#categoryOf(test))
+    const spec = specOf(this.#settings.stage)
+    return this.#failureStatsIn(isOptional(spec, test) ? groupOf(test) : categoryOf(spec, test))
   }
 
   /**

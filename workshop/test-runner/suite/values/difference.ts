@@ -1,6 +1,6 @@
 /**
  * Formats the expected and the actual value of a failed comparison, so that the first line of each text shows where the
- * two differ. On a small screen, the report has room for only two lines of each.
+ * two differ.
  */
 import { inspect, types } from "#host/values"
 import { firstDifference, withoutExactWrappers } from "./compare.ts"
