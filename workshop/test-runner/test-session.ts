@@ -192,7 +192,7 @@ export class TestSession {
       ...studentOptions,
       skipsLaterSteps,
       keepsQuickTogether: stage.kind === "raft" && !isSlow, // these take less time than starting a process
-      measuresCoverage: recording !== undefined, // the lab can show the run of an infinite loop only with probes
+      measuresCoverage: recording !== undefined, // the lab needs probes, and its result is not saved
       config,
       concurrency: Math.min(processCountFor(stage, isSlow), this.#effort.maxProcesses),
     })

@@ -1,7 +1,5 @@
 /** Says what a failed test has called, and which of the student's own functions have run. */
-import { basename } from "#host/files"
-import type { StudentFunction } from "../../test-runner/coverage/instrumented-project.ts"
-import { functionsRunIn, isPart } from "../../test-runner/diagnosis/functions-run.ts"
+import { functionsRunIn, isPart, formatFunctions } from "../../test-runner/diagnosis/functions-run.ts"
 import { isWrong, type TestOutcome } from "../../test-runner/run/outcome.ts"
 import { detailsOf, type Detail } from "../../test-runner/suite/protocol.ts"
 
@@ -38,16 +36,4 @@ function describeFunctionsRun(test: TestOutcome): readonly string[] {
     ["never runs, as nothing calls or registers it: ", formatFunctions(unused)],
   ] as const
   return lines.filter(([, list]) => list !== "").map(([label, list]) => label + list)
-}
-
-/** Lists functions with their lines, file by file: `apply:12, DEL:16 in kv.ts`. */
-function formatFunctions(functions: readonly StudentFunction[]): string {
-  const files = [...new Set(functions.map(({ location }) => location.file))]
-
-  const lists = files.map((file) => {
-    const inFile = functions.filter(({ location }) => location.file === file)
-    const list = inFile.map(({ name, location }) => `${name}:${location.line ?? 1}`).join(", ")
-    return `${list} in ${basename(file)}`
-  })
-  return lists.join("; ")
 }

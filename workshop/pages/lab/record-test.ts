@@ -10,6 +10,7 @@ import { TestSession } from "../../test-runner/test-session.ts"
 import type { Failure } from "../../test-runner/suite/protocol.ts"
 import type { RecordedRun, TestRun, TestRunFailure } from "./test-run.ts"
 import { formatLocation } from "../../lib/location.ts"
+import { formatFunctions, functionsRunIn } from "../../test-runner/diagnosis/functions-run.ts"
 
 /** The options of `workshop test` that decide how a test runs, with the same defaults. */
 interface RecordOptions {
@@ -80,5 +81,7 @@ function explainMissingRun({ id, failure }: TestOutcome, printed: string): Usage
 function describeFailure(outcome: SuiteOutcome, test: TestOutcome, failure: Failure, root: string): TestRunFailure {
   const { summary, valueName, compared = valueName, expected, got, advice } = failure
   const location = formatLocation(locationToFix(outcome, test, root))
-  return { summary, compared, expected, got, advice, rules: brokenRules(outcome, test), location }
+  const { active, idle } = functionsRunIn(test)
+  const ran = formatFunctions([...active, ...idle])
+  return { summary, compared, expected, got, advice, rules: brokenRules(outcome, test), location, ran }
 }

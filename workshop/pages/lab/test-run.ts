@@ -34,8 +34,10 @@ export interface TestRunFailure {
   readonly advice?: string | undefined
   /** The numbers of the project's rules that `workshop test` quotes for this failure. */
   readonly rules: readonly number[]
-  /** Where `workshop test` tells the student to look, such as `projects/06-consensus/commitment.ts:33`. */
+  /** Where `workshop test` tells the student to look, such as `projects/06-consensus/commitment.ts`. */
   readonly location: string
+  /** The student's functions that ran, with their lines. It is empty if they are not known. */
+  readonly ran: string
 }
 
 export type TestStep = StepOfCode | StepOfTest

@@ -2,6 +2,7 @@
 import { prefer } from "../../lib/prefer.ts"
 import type { StudentFunction } from "../coverage/instrumented-project.ts"
 import type { TestOutcome } from "../run/outcome.ts"
+import { basename } from "#host/files"
 
 /** No function is in two of these lists. All are empty for a test that has not run with probes. */
 export interface FunctionsRun {
@@ -49,4 +50,16 @@ function hasReturnedNothing(ran: StudentFunction, all: readonly StudentFunction[
   const hasFinishedSteps = kind === "wrong-result" && callTrace.events.length > 0
   const isAlsoHelper = ran.isTopLevel && all.some(({ mentions }) => mentions.has(ran.name))
   return hasFinishedSteps && !isAlsoHelper && !callTrace.acted.some((name) => isPart(ran, name))
+}
+
+/** Lists functions with their lines, file by file: `apply:12, DEL:16 in kv.ts`. */
+export function formatFunctions(functions: readonly StudentFunction[]): string {
+  const files = [...new Set(functions.map(({ location }) => location.file))]
+
+  const lists = files.map((file) => {
+    const inFile = functions.filter(({ location }) => location.file === file)
+    const list = inFile.map(({ name, location }) => `${name}:${location.line ?? 1}`).join(", ")
+    return `${list} in ${basename(file)}`
+  })
+  return lists.join("; ")
 }

@@ -221,7 +221,7 @@ browserTest("a failing test opens by the command that `test` prints, and is run 
 
   const page = await open(await startLab(id))
   await verdict(page, new RegExp(`project 6, rule 9.*Test ${id} fails`))
-  await currentStep(page, /commitment.ts:\d+/)
+  await currentStep(page, /advanceCommitIndex:\d+.* in commitment.ts/)
 
   writeRaft()
   await verdict(page, `Test ${id} passes now`)

@@ -204,7 +204,7 @@ function describeWhyUnknown({ now }: LabView, checksRules: boolean): string {
 }
 
 function FailureDetails({ view, session, failure }: LabProps & { readonly failure: TestRunFailure }) {
-  const { summary, compared, expected, got, advice, rules, location } = failure
+  const { summary, compared, expected, got, advice, rules, location, ran } = failure
   const { findings, at, replay } = view
   const isComparison = (expected ?? got) !== undefined
   const citation = { project: replay.test?.project ?? 0, rules }
@@ -226,6 +226,7 @@ function FailureDetails({ view, session, failure }: LabProps & { readonly failur
           Hint: <Prose text={advice} />
         </p>
       )}
+      {ran !== "" && <p class="soft">These functions ran: {ran}.</p>}
       <p class="references">
         {!isExplained && <RuleLinks session={session} citations={[citation]} />}
         <code>{location}</code>
