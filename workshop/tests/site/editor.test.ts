@@ -120,8 +120,8 @@ browserTest("bad code gets its line, and never a pass", async () => {
     [withLine("if (base) {"), "lacks its }", atAddedLine],
     [`import { isQuorom } from "#03-planning"\n${withLine("isQuorom()")}`, 'for import "isQuorom"', "index.ts:1"],
     [`import fs from "node:fs"\n${withLine("fs.rmSync()")}`, 'cannot import "node:fs"', "index.ts:1"],
-    [withLine("while (base) {}"), "did not return: an infinite loop", atAddedLine],
-    [withLine("try { while (base) {} } catch {}"), "did not return: an infinite loop", atAddedLine],
+    [withLine("while (base) {}"), "did not return within the time limit", atAddedLine],
+    [withLine("try { while (base) {} } catch {}"), "did not return within the time limit", atAddedLine],
     [`for (;;) {}\n${solution}`, "this loop does not end", "index.ts:1"],
     [withLine("base.entriez.length"), "Cannot read properties of undefined", atAddedLine],
     // Each iteration is slower than the last, so only the clock can stop this loop.
