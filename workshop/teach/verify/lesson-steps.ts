@@ -107,11 +107,8 @@ export function lessonStepProblems(start: LessonStepStart, tests: readonly TestO
 
   // `test --watch` holds back only the failures that an experiment's marker lists.
   const { experimentLine, experimentFails = [] } = start.first
-  if (
-    experimentLine !== undefined &&
-    inStep?.failure?.kind === "wrong-result" &&
-    !experimentFails.includes(inStep.id)
-  ) {
+  const isUnlisted = inStep?.failure?.kind === "wrong-result" && !experimentFails.includes(inStep.id)
+  if (experimentLine !== undefined && isUnlisted) {
     problems.push(`${page}:${experimentLine}: ${inStep.id} would give the experiment away: list it after "fails"`)
   }
 

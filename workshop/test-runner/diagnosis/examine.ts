@@ -88,9 +88,11 @@ async function runAlone(shown: TestOutcome, run: FinishedRun): Promise<readonly 
   })
 
   let triesLeft = isInAnotherLanguage(stage, source.sourceRoot) ? triesAlone.inAnotherLanguage : triesAlone.inTypeScript
+  let hasAnyPassed = false
   const shouldStop = ({ failure }: TestOutcome): boolean => {
-    triesLeft = failure ? triesLeft - 1 : Infinity
-    return triesLeft === 0
+    if (!failure) hasAnyPassed = true
+    triesLeft--
+    return triesLeft === 0 && !hasAnyPassed
   }
 
   return await runner.test(stage, source, {
