@@ -42,11 +42,17 @@ export async function loadTask(settings: RunSettings): Promise<SuiteReport> {
   return { loaded: true }
 }
 
+/**
+ * Describing a failure can itself throw, for example if a timeout has left a library half initialized. The test must
+ * still get a result, since the parent would wait for it forever.
+ */
+const indescribable: Failure = { kind: "harness", summary: "the test failed, and the suite could not describe why" }
+
 export async function runTask(id: string): Promise<Omit<TestReport, "clean">> {
   printed.count = 0
 
   const start = performance.now()
-  const failure = await run(id)
+  const failure = await run(id).catch(() => indescribable)
   const ms = performance.now() - start
 
   return {

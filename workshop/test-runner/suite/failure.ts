@@ -149,8 +149,9 @@ function failedNodeAssertion(thrown: unknown): TestFailure | undefined {
  */
 function lastTypeMismatch(): TestFailure | undefined {
   const { call, returnValue, shape } = running.unvalidated ?? {}
-  const failure = call && shape && typeMismatchFailure(call.name, "result", returnValue, shape)
   running.unvalidated = undefined
+
+  const failure = call && shape && typeMismatchFailure(call.name, "result", returnValue, shape)
   return failure && new TestFailure(failure, undefined, call)
 }
 

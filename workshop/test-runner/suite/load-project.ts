@@ -27,7 +27,9 @@ let usualSettings: RunSettings | undefined
 export async function loadProject(run: RunSettings): Promise<void> {
   usualSettings = run
   setSettings(run)
-  loaded = await load(run)
+
+  // Describing a load error can itself throw, and the parent would then wait forever.
+  loaded = await load(run).catch(() => new TestFailure({ kind: "load", summary: "your files do not load" }))
 }
 
 /** The functions that tests may temporarily replace, with their original values. */

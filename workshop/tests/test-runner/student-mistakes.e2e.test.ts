@@ -69,6 +69,17 @@ test.concurrent.each([
   expect(tests.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
 })
 
+/** Throws a value that cannot be examined, not even by `instanceof`. */
+const throwsIndescribable = "const bad = new Proxy({}, { getPrototypeOf() { throw bad } }); throw bad\n"
+
+test.concurrent.each([
+  { find: lastIndexBody, message: "the suite could not describe why" },
+  { find: "export function lastIndex(", message: "your files do not load" },
+])("a test gets a result even if describing its failure throws: $message", async ({ find, message }) => {
+  const [test] = await runTests(["4a.3"], [{ find, replace: throwsIndescribable + find }])
+  expect(test?.failure?.summary).toContain(message)
+})
+
 test("a process in which a project left a timer is not reused for the next project", async () => {
   // This runner has only one process, so the next project would get the same one.
   const freshRunner = new SuiteRunner({ reuse: true })
