@@ -165,7 +165,7 @@ group("2b", "Buttons", () => {
     assertTrue(states < stateLimit, {
       scenario: "every sequence of ticks and presses: the number of distinct states, compared as JSON",
       expected: `fewer than ${stateLimit}`,
-      got: `at least ${stateLimit}: does a counter grow without bound?`,
+      got: `at least ${stateLimit}`,
     })
 
     visitAllStates(project.initial, stepState, ({ crossing, events }) => {

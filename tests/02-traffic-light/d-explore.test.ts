@@ -53,7 +53,7 @@ function withDeadline<Event>(exploration: Exploration<number, Event>): Explorati
     if (shouldMeasure && cpuTime() - start > limit) {
       fail(
         "wrong-result",
-        `\`explore\` is too slow: it reached only ${state} of 20,000 states in ${limit / 1000} s. Does it do more work for each state the more states it has seen, such as searching a list or copying a path?`,
+        `\`explore\` is too slow: it reached only ${state} of 20,000 states in ${limit / 1000} s. The work for one state must not grow with the number of states seen, as it does if you search a list or copy a path`,
       )
     }
     return exploration.step(state, event)

@@ -11,10 +11,7 @@ export async function openSocket(after: After, port: number): Promise<Socket> {
   after(() => socket.destroy())
 
   const refused = (error: unknown) =>
-    fail(
-      "wrong-result",
-      `nothing accepts connections on 127.0.0.1, port ${port} (${String(error)}): is the server listening there by now?`,
-    )
+    fail("wrong-result", `nothing accepts connections on 127.0.0.1, port ${port} (${String(error)})`)
   await awaiting("the server to accept a connection", once(socket, "connect").catch(refused))
   return socket.on("error", () => undefined)
 }

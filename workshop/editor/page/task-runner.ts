@@ -59,9 +59,7 @@ export class TaskRunner {
 
   #start() {
     const alarm = new SilenceAlarm(maxSilenceMs, () => {
-      this.stop(
-        "Undecided: the run was stopped, because it took too long. Is your code very slow, or is this device busy?",
-      )
+      this.stop("Undecided: the run was stopped, because it took too long on this device.")
     })
 
     const worker = new Worker(`${data.workerFolder}/worker.js`, { type: "module" })

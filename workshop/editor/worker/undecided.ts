@@ -14,5 +14,5 @@ export function takeUndecided(): UsageError | undefined {
 
   const location = studentFrameOf(stop)
   const loop = location ? `the loop at ${formatLocation(location)}` : "a loop"
-  return new UsageError(`Undecided: ${loop} was stopped. Does it never end, or is this device too slow for it?`)
+  return new UsageError(`Undecided: ${loop} was stopped, because it took too long on this device.`)
 }

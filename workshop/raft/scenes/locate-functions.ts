@@ -1,26 +1,22 @@
 /** Finds the student's functions in their files, so that the lab can say where a step was decided. */
-import { logStage, replicationStage, electionStage, raftStages, fullStage, type Stage } from "../../course/stages.ts"
+import { readSpec } from "../../course/spec.ts"
+import { logStage, replicationStage, raftStages, fullStage, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import { StudentCode } from "../../test-runner/student-code/student-code.ts"
-import { stepName, tableName } from "./function-tables.ts"
-import { tableKinds } from "../../test-runner/student-code/features.ts"
-
-export interface LocatedFunction extends Location {
-  readonly project: number
-}
+import { filesImplementing } from "../../test-runner/diagnosis/rule-files.ts"
+import { projectFileName } from "./project-file.ts"
 
 /**
  * The student's functions, by name. A guard, handler or trigger has its name in `because`, such as
- * `election.becomeLeader`. A whole table of them has a name such as "the guards of project 7".
+ * `election.becomeLeader`. Each project's file is there too, under `projectFileName`.
  */
-export type LocatedFunctions = Readonly<Record<string, LocatedFunction>>
+export type LocatedFunctions = Readonly<Record<string, Location>>
 
 /** The exports that a step may call, although `because` does not list them. */
 const helpers: ReadonlyMap<string, Stage> = new Map([
   ["appendEntries", logStage],
   ["lead", replicationStage],
-  ["campaign", electionStage],
 ])
 
 /** Returns a function that locates these guards, handlers and triggers, and the helpers. It reads the files once. */
@@ -28,16 +24,20 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
   const ownStages = [...raftStages, fullStage].filter(({ n }) => !source.referenceProjects.includes(n))
   const projects = ownStages.map((stage) => ({ stage, code: new StudentCode(stage, source.sourceRoot) }))
 
-  return (parts) => {
-    const located: Record<string, LocatedFunction> = {}
-    for (const { stage, code } of projects) {
-      const add = (name: string, location: Required<Location> | undefined): void => {
-        if (location) located[name] ??= { file: location.file, line: location.line, project: stage.n }
-      }
+  const files: Record<string, Location> = {}
+  for (const stage of ownStages) {
+    // A project begins with its rules of Raft. A service or a server comes later, in another file.
+    const [file] = filesImplementing(stage, readSpec(stage).rules, source.sourceRoot)
+    if (file !== undefined) files[projectFileName(stage.n)] = { file }
+  }
 
-      for (const name of new Set([...parts, ...helpers.keys()])) add(name, locate(name, stage, code))
-      add(stepName(stage.n), code.findTopLevel("step"))
-      for (const table of tableKinds) add(tableName(table, stage.n), code.findTable(table))
+  return (parts) => {
+    const located = { ...files }
+    for (const { stage, code } of projects) {
+      for (const name of new Set([...parts, ...helpers.keys()])) {
+        const found = locate(name, stage, code)
+        if (found) located[name] ??= { file: found.file, line: found.line }
+      }
     }
     return located
   }

@@ -33,7 +33,9 @@ export function searchAgain(testing: Testing, raft: Raft, { servers, seed, isPro
   const search = () => searchBatch(testing, raft, { servers, seed, schedules })
 
   const result = isProgram ? { value: search() } : runWithin(search, batchLimitMs)
-  if (!result) throw new UsageError("the search did not end: is there an infinite loop? Try npx workshop search")
+  if (!result) {
+    throw new UsageError("the search did not end within the time limit for infinite loops. Try npx workshop search")
+  }
   return result.value ?? { kind: "nothing", schedules }
 }
 

@@ -3,18 +3,10 @@
  */
 import type { AnyNode, Program, Property } from "acorn"
 import { descendantsOf, nameOf } from "../../lib/syntax-tree.ts"
-import { lineOf, topLevelNodes, withoutTypes } from "./parse.ts"
+import { topLevelNodes, withoutTypes } from "./parse.ts"
 
-export const tableKinds = ["guards", "handlers", "triggers"] as const
-
-export type TableKind = (typeof tableKinds)[number]
-
-/** One of the three objects in which a feature lists its functions. */
-export interface Table {
-  readonly kind: TableKind
-  readonly line: number
-  readonly entries: readonly TableEntry[]
-}
+/** The three objects in which a feature lists its functions. */
+const tableKinds = ["guards", "handlers", "triggers"] as const
 
 export interface TableEntry {
   /**
@@ -25,8 +17,8 @@ export interface TableEntry {
   readonly property: Property
 }
 
-export function tablesIn(program: Program): readonly Table[] {
-  const tables: Table[] = []
+export function tableEntriesIn(program: Program): readonly TableEntry[] {
+  const entries: TableEntry[] = []
 
   for (const feature of descendantsOf(program).filter((node) => node.type === "ObjectExpression")) {
     const fields = new Map(propertiesOf(feature).map((property) => [nameOf(property.key), property]))
@@ -40,13 +32,13 @@ export function tablesIn(program: Program): readonly Table[] {
       const field = fields.get(kind)
       if (!field) continue
 
-      const table = valueOf(field, program)
-      const entries = propertiesOf(table).map((property) => ({ part: `${prefix}.${nameOf(property.key)}`, property }))
-      tables.push({ kind, line: lineOf(table), entries })
+      for (const property of propertiesOf(valueOf(field, program))) {
+        entries.push({ part: `${prefix}.${nameOf(property.key)}`, property })
+      }
     }
   }
 
-  return tables
+  return entries
 }
 
 function propertiesOf(node: AnyNode): readonly Property[] {

@@ -1,7 +1,7 @@
 /** Finds the functions of a file that a student would know by name. */
 import type { AnyNode, Program } from "acorn"
 import { childrenOf, descendantsOf, nameOf, isFunction } from "../../lib/syntax-tree.ts"
-import { tablesIn } from "./features.ts"
+import { tableEntriesIn } from "./features.ts"
 import { lastLineOf, lineOf, withoutTypes } from "./parse.ts"
 
 export interface NamedFunction {
@@ -94,7 +94,7 @@ export function declarationAt(node: AnyNode): Naming | undefined {
 function listedParts(program: Program): ReadonlyMap<AnyNode | string, string> {
   const parts = new Map<AnyNode | string, string>()
 
-  for (const { part, property } of tablesIn(program).flatMap(({ entries }) => entries)) {
+  for (const { part, property } of tableEntriesIn(program)) {
     const value = withoutTypes(property.value)
     parts.set(value.type === "Identifier" ? value.name : value, part)
   }

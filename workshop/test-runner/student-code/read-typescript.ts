@@ -3,7 +3,7 @@
  */
 import type { AnyNode, Program } from "acorn"
 import { descendantsOf, isFunction, nameOf } from "../../lib/syntax-tree.ts"
-import { tablesIn, type Table } from "./features.ts"
+import { tableEntriesIn } from "./features.ts"
 import { declarationAt } from "./named-functions.ts"
 import { lastLineOf, lineOf, parseTypeScript, topLevelStatements, topLevelNodes } from "./parse.ts"
 import { emptyFile, type Declaration, type Note, type SourceFile, type StateVariable } from "./source-file.ts"
@@ -15,7 +15,6 @@ export function readTypeScript(path: string, text: string): SourceFile {
 
   const { program, comments } = parsed
   const nodes = descendantsOf(program)
-  const tables = tablesIn(program)
 
   const lineComments = comments.filter(({ type }) => type === "Line")
   const notes = [
@@ -26,16 +25,15 @@ export function readTypeScript(path: string, text: string): SourceFile {
 
   return {
     path,
-    declarations: declarationsIn(path, program, tables),
-    tables,
+    declarations: declarationsIn(path, program),
     notes: notes.toSorted((a, b) => a.line - b.line),
     stateVariables: [...topLevelStatements(program).flatMap(stateVariablesAt), ...nodes.flatMap(staticFieldAt)],
     throwStatements: throwStatements.map((node) => ({ line: lineOf(node), lastLine: lastLineOf(node) })),
   }
 }
 
-function declarationsIn(file: string, program: Program, tables: readonly Table[]): readonly Declaration[] {
-  const entries = tables.flatMap((table) => table.entries)
+function declarationsIn(file: string, program: Program): readonly Declaration[] {
+  const entries = tableEntriesIn(program)
 
   const declarations: Declaration[] = []
   for (const top of topLevelNodes(program)) {

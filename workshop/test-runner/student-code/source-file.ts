@@ -1,5 +1,4 @@
 /** What the diagnosis and the lab know about a file that a student writes, in any language. */
-import type { Table } from "./features.ts"
 
 /** Something that has a name: a function, a class, a variable, or a member of an object or a class. */
 export interface Declaration {
@@ -39,12 +38,11 @@ export interface SourceFile {
   readonly path: string
   /** Each comes before those inside it. */
   readonly declarations: readonly Declaration[]
-  readonly tables: readonly Pick<Table, "kind" | "line">[]
   readonly notes: readonly Note[]
   readonly stateVariables: readonly StateVariable[]
   readonly throwStatements: readonly { readonly line: number; readonly lastLine: number }[]
 }
 
 export function emptyFile(path: string): SourceFile {
-  return { path, declarations: [], tables: [], notes: [], stateVariables: [], throwStatements: [] }
+  return { path, declarations: [], notes: [], stateVariables: [], throwStatements: [] }
 }

@@ -3,7 +3,6 @@ import { isGiven, nonTypeScriptSourceOf, ownFiles } from "../../course/project-f
 import type { Stage } from "../../course/stages.ts"
 import { readTexts } from "../../lib/files.ts"
 import type { Location } from "../../lib/location.ts"
-import type { TableKind } from "./features.ts"
 import { readPythonOrGo } from "./read-python-or-go.ts"
 import { readTypeScript } from "./read-typescript.ts"
 import type { Declaration, SourceFile } from "./source-file.ts"
@@ -42,13 +41,13 @@ export class StudentCode {
     return entry && this.#definitionOf(entry)
   }
 
-  findTable(kind: TableKind): Required<Location> | undefined {
-    return this.#locate(({ tables }) => tables.find((table) => table.kind === kind))
-  }
-
   /** Finds the call of `notImplemented` that reports this name. */
   findStub(label: string): Required<Location> | undefined {
-    return this.#locate(({ notes }) => notes.find((note) => note.label === label))
+    for (const { path, notes } of this.files) {
+      const stub = notes.find((note) => note.label === label)
+      if (stub) return { file: path, line: stub.line }
+    }
+    return undefined
   }
 
   isInThrowStatement({ file, line = 0 }: Location): boolean {
@@ -67,13 +66,5 @@ export class StudentCode {
 
   #withOwnerOf({ file, owner }: Declaration): readonly Declaration[] {
     return this.#declarations.filter((each) => each.file === file && each.owner === owner)
-  }
-
-  #locate(find: (file: SourceFile) => { readonly line: number } | undefined): Required<Location> | undefined {
-    for (const file of this.files) {
-      const found = find(file)
-      if (found) return { file: file.path, line: found.line }
-    }
-    return undefined
   }
 }

@@ -174,7 +174,7 @@ async function runCleanups(cleanups: (() => unknown)[]): Promise<void> {
  */
 function socketErrorAdvice(thrown: unknown): string {
   const isSocket = thrown instanceof Error && "syscall" in thrown
-  return isSocket ? " (does every socket have an `error` listener?)" : ""
+  return isSocket ? " (Node throws a socket's errors unless it has an `error` listener)" : ""
 }
 
 /**

@@ -77,5 +77,7 @@ function adviceFor(value: unknown, shape: Shape): string {
   if (value !== undefined) return ""
 
   const allowsNull = typeMismatchOf(null, shape) === undefined
-  return allowsNull ? ", which is not the same as undefined" : ": is a `return` missing?"
+  return allowsNull
+    ? ", which is not the same as undefined"
+    : ". A function that ends without a `return` returns undefined"
 }

@@ -87,7 +87,7 @@ type Crossing = Omit<Project, "startController">
 
 function graphOf(crossing: Crossing, label: string): CrossingGraph {
   const found = runWithin(() => explore(crossing), timeLimit)
-  if (!found) throw new UsageError("`step` ran for two seconds: is there an infinite loop?")
+  if (!found) throw new UsageError("`step` ran for two seconds, the time limit for infinite loops")
   return { label, ...found.value }
 }
 

@@ -20,7 +20,7 @@ const maxSilenceMs = 60_000
 /** Without a CPU clock, nobody can tell slow code from a slow device. */
 const unresponsive: Failure = {
   kind: "cpu-timeout",
-  summary: "the test was stopped, because it took too long. Is your code very slow, or is this device busy?",
+  summary: "the test was stopped, because it took too long on this device",
   isCutShort: true,
 }
 

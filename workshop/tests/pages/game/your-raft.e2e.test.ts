@@ -63,7 +63,7 @@ test("the verdict follows the student's code: unwritten, right, flawed, throwing
 
   expect(await judgeWith("undefined")).toMatch(/^breaks: Yours breaks too, in move 6: n1 and n2 both lead term 2\./)
   expect(await judgeWith(`(() => { throw new Error("oops") })()`)).toMatch(/^breaks: .* n1 stops with an error: .*oops/)
-  expect(await judgeWith("(() => { for (;;); })()")).toMatch(/^breaks: .* Is there an infinite loop\?$/)
+  expect(await judgeWith("(() => { for (;;); })()")).toMatch(/^breaks: .* the time limit for infinite loops\.$/)
   expect(await judgeWith("{ stop: true }")).toMatch(holds)
 })
 

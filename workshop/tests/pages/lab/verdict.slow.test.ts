@@ -9,7 +9,6 @@ import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import { explainStep } from "../../../pages/lab/trace/explanation.ts"
 import { findingsIn } from "../../../pages/lab/verdict/findings.ts"
-import { suspectsFor } from "../../../pages/lab/verdict/suspects.ts"
 import { describeMistake, describeViolation } from "../../../pages/lab/verdict/wording.ts"
 import { findBug } from "../../../raft/loader/changed-rafts.ts"
 import { loadMutantRaft, loadRaft, loadResultShapes, loadTesting } from "../../../raft/loader/loader.ts"
@@ -83,31 +82,28 @@ test.each([
     id: "commit-old-term",
     mistake: "n3 commits x=1 too early.",
     violation: "n1 leads without x=1, which was committed.",
-    suspects: ["commitment.advanceCommitIndex"],
     reason: "that entry is from term 1, and n3 leads term 3",
   },
   {
     id: "log-truncate-always",
     mistake: "n2 removes x=2, although nothing conflicts.",
     violation: "n1 wrongly believes that n2 has x=2.",
-    suspects: ["appendEntries"],
+    faultyFunction: "appendEntries",
     reason: "it must keep its later entries too",
   },
   {
     id: "ae-heartbeat-unchecked",
     mistake: "n1 accepts n2's message, which doesn't match its log.",
     violation: "n2 wrongly believes that n1 has x=1.",
-    suspects: ["replication.AppendEntries"],
     reason: "it has no entry 1",
   },
   {
     id: "count-old-votes",
     mistake: "n3 counts a vote from the stale term 1.",
     violation: "n3 and n1 both led in term 2.",
-    suspects: ["the guards of project 7"],
     reason: "n3 is already in term 2",
   },
-])("$id is put into words, with the function to look at", async (expected) => {
+])("$id is put into words, and a function is blamed only if it fails on its own", async (expected) => {
   const states = counterexampleOn(await loadBug(expected.id), expected.id)
   const { mistake, violation } = findingsIn(states)
   if (mistake?.kind !== "rule" || !violation) return expect.fail("something was not found")
@@ -119,7 +115,7 @@ test.each([
       .reasons.map(({ text }) => text)
       .join(" "),
   ).toContain(expected.reason)
-  expect(suspectsFor(mistake.broken, states, mistake.at, {})).toEqual(expected.suspects)
+  expect(mistake.broken.functionName).toBe(expected.faultyFunction)
 })
 
 test("if the client has sent a command twice, its entry is named by its index", async () => {
@@ -136,7 +132,7 @@ function alter(raft: Raft, change: (stepped: ReturnType<Raft["step"]>, before: R
   return { ...raft, step: (node, event) => change(raft.step(node, event), node) as ReturnType<Raft["step"]> }
 }
 
-test.each(["commitIndex", "lastApplied"] as const)("a %s that never changes is blamed on the triggers", (field) => {
+test.each(["commitIndex", "lastApplied"] as const)("a %s that never changes breaks a rule of project 6", (field) => {
   const lazy = alter(reference, ({ state, effects, because }, before) => ({
     state: { ...state, lastApplied: 0, [field]: before[field] },
     effects: effects.filter(({ type }) => type !== "apply"),
@@ -146,10 +142,7 @@ test.each(["commitIndex", "lastApplied"] as const)("a %s that never changes is b
   const { states } = new Run(lazy, 3).act("t1 V12 v21 A12 a21 p1 A12 a21")
   const { mistake } = findingsIn(states)
   if (mistake?.kind !== "rule") return expect.fail("no mistake was found")
-  expect(suspectsFor(mistake.broken, states, mistake.at, {})).toEqual(["the triggers of project 6"])
-
-  const inPython = { "the step of project 6": { project: 6, file: "consensus.py", line: 1 } }
-  expect(suspectsFor(mistake.broken, states, mistake.at, inPython)).toEqual(["the step of project 6"])
+  expect(mistake.broken.project).toBe(6)
 })
 
 const request = { type: "RequestVote", from: "n1", to: "n2", term: 1, lastLogIndex: 0, lastLogTerm: 0 }

@@ -1,6 +1,8 @@
 /** The current step in full: what has happened and why and, if it is wrong, what the rules require instead. */
 import { formatList } from "../../../../lib/text/list.ts"
 import { figure3Descriptions } from "../../../../raft/invariants/safety-properties.ts"
+import type { BrokenRule } from "../../../../raft/invariants/rule-checker.ts"
+import { projectFileName } from "../../../../raft/scenes/project-file.ts"
 import { freshReads } from "../../../../raft/scenes/reads.ts"
 import { deliveredMessage } from "../../../../raft/scenes/replay.ts"
 import { followsFigure2 } from "../../../../raft/scenes/replayer.ts"
@@ -11,7 +13,6 @@ import { explainStep, type Explanation } from "../../trace/explanation.ts"
 import { isAbout } from "../../trace/reasons.ts"
 import { serverStepAt } from "../../trace/step.ts"
 import { isError, type Mistake, type ViolationAt } from "../../verdict/findings.ts"
-import { suspectsFor } from "../../verdict/suspects.ts"
 import { describeMistake, withLogsAsLists } from "../../verdict/wording.ts"
 import { toShown } from "../cluster/rows.ts"
 import type { LabProps } from "../lab-session.ts"
@@ -126,7 +127,6 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
   const { broken } = mistake
   const reasons = explanation.reasons.filter((reason) => isAbout(reason, broken))
   const why = reasons.length > 0 ? reasons.map(({ text }) => text) : [explanation.headline]
-  const suspects = suspectsFor(broken, replay.states, mistake.at, replay.functions)
   const isAboutReply = broken.expected.startsWith("a reply with") && /^(matchIndex|voteGranted)/.test(broken.got)
   const got = isAboutReply ? `a reply with ${broken.got}` : broken.got
   const isYours = Object.keys(replay.functions).length > 0
@@ -136,7 +136,7 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
       {heading}
       <p class="references">
         <RuleLinks session={session} citations={[broken]} />
-        {!replay.test && <Functions view={view} names={suspects} />}
+        {!replay.test && <CodeOfMistake view={view} broken={broken} />}
       </p>
       <p>{[...why, ...explanation.remarks].join(" ")}</p>
       <Comparison
@@ -146,11 +146,24 @@ function WrongStep({ mistake, explanation, ...props }: ExplainedProps & { readon
       />
       <QuotedRules session={session} citation={broken} />
       {isYours && (
-        <p class="effects soft">
-          The bug may also be in a function that this code calls. These {replay.actions.length} steps run again whenever
-          you change your code.
-        </p>
+        <p class="effects soft">These {replay.actions.length} steps run again whenever you change your code.</p>
       )}
+    </>
+  )
+}
+
+/** Names the faulty function if it is known. Otherwise, names the rule's file and the functions that have acted. */
+function CodeOfMistake({ view, broken }: Pick<LabProps, "view"> & { readonly broken: BrokenRule }) {
+  if (broken.functionName) return <Functions view={view} names={[broken.functionName]} />
+
+  const file = projectFileName(broken.project)
+  const acted = view.now.stepRecord?.because ?? []
+
+  return (
+    <>
+      {file in view.replay.functions && <Functions view={view} names={[file]} />}
+      {acted.length > 0 && <span class="soft">These functions acted:</span>}
+      <Functions view={view} names={acted} />
     </>
   )
 }

@@ -139,7 +139,7 @@ function Controls(props: PathProps) {
 function SearchResult({ graph: { states, complete, accident }, path, onGo }: GraphProps & PathProps) {
   const search = complete
     ? `All ${states.length} states were visited`
-    : `${states.length} states were visited, and there are more: does the state contain a number that keeps growing?`
+    : `${states.length} states were visited, and there are more. They can all be visited only if no number in the state keeps growing.`
 
   if (accident) {
     return (
