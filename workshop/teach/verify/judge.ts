@@ -9,7 +9,7 @@ import type { CaughtBy } from "./caught-by.ts"
 import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
 import { safetyProblem } from "./safety.ts"
-import { lessonStepProblems } from "./lesson-steps.ts"
+import { experimentProblems, lessonStepProblems } from "./lesson-steps.ts"
 import { groupOf } from "../../course/required.ts"
 
 export interface Tally {
@@ -118,6 +118,7 @@ function listProblems(stage: Stage, findings: Findings): Problems {
     ...harness.slice(0, 1), // an error in the suite recurs in most runs
     ...failuresIn(`${stage.n} reference`, reference),
     ...ruleProblems(spec, [...allTests.values()], bugs),
+    ...experimentProblems(spec, [...allTests.values()]),
     ...skeletonProblems(skeleton),
     ...[...requiredWork, ...firstSteps, ...steps].flat(),
   ]

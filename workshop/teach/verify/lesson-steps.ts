@@ -11,7 +11,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { inPageOrder, lessonStepOf } from "../../course/page-order.ts"
-import { readSpec, type Rule } from "../../course/spec.ts"
+import { readSpec, type Rule, type Spec } from "../../course/spec.ts"
 import { folder } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { parseMutants, type Edit } from "../../test-runner/suite/mutants.ts"
@@ -113,4 +113,16 @@ export function lessonStepProblems(start: LessonStepStart, tests: readonly TestO
   }
 
   return problems
+}
+
+/** Checks that the tests that the experiments' markers list exist. A mistyped id would give an experiment away. */
+export function experimentProblems({ rules }: Pick<Spec, "rules">, tests: readonly TestInfo[]): readonly string[] {
+  const ids = new Set(tests.map(({ id }) => id))
+
+  const problems = rules.flatMap(({ path: page, experimentFails = [] }) => {
+    const unknown = experimentFails.filter((id) => !ids.has(id))
+    return unknown.map((id) => `${page}: an experiment's marker lists ${id}, which is not a test`)
+  })
+
+  return [...new Set(problems)] // the rules of a step share its marker
 }

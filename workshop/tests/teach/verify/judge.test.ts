@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest"
 import { findBug } from "../../../raft/loader/changed-rafts.ts"
 import { withCatchingTests } from "../../../teach/verify/catchers.ts"
 import { harnessProblems, ruleProblems, skeletonProblems, whySurvived } from "../../../teach/verify/judge.ts"
+import { experimentProblems } from "../../../teach/verify/lesson-steps.ts"
 import type { Bug } from "../../../test-runner/suite/mutants.ts"
 import { type Failure } from "../../../test-runner/suite/protocol.ts"
 import { makeResults, makeRule } from "../../helpers/outcomes.ts"
@@ -67,6 +68,14 @@ describe("verify", () => {
 
     const passedAndWrong = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [1], failure: wrongResult })
     expect(skeletonProblems(passedAndWrong)).toHaveLength(2)
+  })
+
+  test("an experiment's marker must list existing tests", () => {
+    const rules = [1, 2].map((number) => ({ ...makeRule(number), experimentFails: ["4a.1", "4a.9"] }))
+
+    expect(experimentProblems({ rules }, makeResults({ id: "4a.1", rules: [1] }))).toEqual([
+      "README.md: an experiment's marker lists 4a.9, which is not a test",
+    ])
   })
 
   test("every rule must have a test, and tests must refer to existing rules", () => {
