@@ -96,7 +96,6 @@ function describeUnfinished(stage: Stage): readonly string[] {
   const unfinished = projectsInUse(stage).filter((project) => !canBuildOn(project))
   if (unfinished.length === 0) return []
 
-  const are = unfinished.length === 1 ? "is" : "are"
   const them = unfinished.length === 1 ? "it" : "them"
   const uses = `This project uses your ${formatProjects(unfinished)}`
   if (kit?.suites === false) return [`${uses}.`] // without suites, no one knows which projects are done
@@ -105,11 +104,11 @@ function describeUnfinished(stage: Stage): readonly string[] {
     const retest = cyan(`npx workshop test ${unfinished[0]?.n ?? ""}`)
     return [`You have edited ${formatProjects(unfinished)} since the last test: ${retest}`]
   }
-  if (!unfinished.every(hasReference)) return [`${uses}, which ${are} not done yet.`]
+  if (!unfinished.every(hasReference)) return [`${uses}, whose tests have not passed yet.`]
 
   const command = cyan(`npx workshop test ${stage.n} --on reference`)
   return [
-    `${uses}, which ${are} not done yet. Anything you have not written in ${them} is taken from the reference solution.\nTo use only the reference solutions: ${command}`,
+    `${uses}, whose tests have not passed yet. Anything you have not written in ${them} is taken from the reference solution.\nTo use only the reference solutions: ${command}`,
   ]
 }
 
