@@ -55,7 +55,8 @@ export class Crashes<S extends TermAndVote> {
     const differences = allowed.map((state) =>
       describeDifference(comparedFieldsOf(got), comparedFieldsOf(restarted(state)), false),
     )
-    const expected = differences.map(([expectedText]) => expectedText).join("\nor ")
+    const alternatives = new Set(differences.map(([expectedText]) => expectedText))
+    const expected = [...alternatives].join("\nor ")
     const [, gotText = show(comparedFieldsOf(got))] = differences[0] ?? []
     assertTrue(false, { scenario, expected, got: gotText })
   }
