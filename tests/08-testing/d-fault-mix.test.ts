@@ -1,5 +1,5 @@
 /** Tests that the student's fuzzer makes schedules that are varied enough to find planted bugs. */
-import { test, fail, group, assertMatches, assertEqual, remark } from "#suite"
+import { test, citing, fail, group, assertMatches, assertEqual, remark } from "#suite"
 import type { Action } from "../../projects/08-testing/contract.ts"
 import { servers } from "../support/raft/build.ts"
 import { figure3, replay } from "../support/reference.ts"
@@ -23,6 +23,19 @@ const frequentBugs = planted.filter(({ id, servers }) => servers === 3 && !rareB
 const oneCommitTerm = stateProperty("all entries are committed in one term", ({ history: { committed } }) =>
   committed.some(({ by }) => by !== committed[0]?.by) ? "two terms" : null,
 )
+
+/** The long searches begin with this check, since a fuzzer that fails it would search for minutes in vain. */
+function assertCommitsInTwoTerms(n: number): void {
+  citing([25], () => {
+    assertFinds("a correct Raft, and a property that is broken once entries are committed in two terms", {
+      raft: referenceRaft,
+      servers: n,
+      seed: 1,
+      schedules: 300,
+      properties: [oneCommitTerm],
+    })
+  })
+}
 
 /** The possible actions in the schedule that the fuzzer makes from this seed, for a correct Raft of `n` servers. */
 function actionsOf(n: number, seed: number): readonly Action[] {
@@ -88,13 +101,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
     { rules: [23, 25] },
     () => {
       for (const n of [3, 5]) {
-        assertFinds("a correct Raft", {
-          raft: referenceRaft,
-          servers: n,
-          seed: 1,
-          schedules: 300,
-          properties: [oneCommitTerm],
-        })
+        assertCommitsInTwoTerms(n)
 
         let missing: readonly string[] = sometimesNames
         for (const most of [40, 300]) {
@@ -114,21 +121,28 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
     },
   )
 
-  test("8d.5", "a failing schedule can be replayed and ends with the violation", { rules: [21, 26] }, () => {
-    for (const { what, raft, servers } of frequentBugs) {
-      const { found, scenario } = assertFinds(what, {
-        raft,
-        servers,
-        seed: 300,
-        schedules: 10_000,
-        properties: figure3,
-      })
-      assertReplayable(raft, found, scenario)
-    }
-  })
-
   // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
   // interrupted and restarted.
+  test(
+    "8d.5",
+    "a failing schedule can be replayed and ends with the violation",
+    { rules: [21, 25, 26], timeFactor: 40 },
+    () => {
+      assertCommitsInTwoTerms(3)
+
+      for (const { what, raft, servers } of frequentBugs) {
+        const { found, scenario } = assertFinds(what, {
+          raft,
+          servers,
+          seed: 300,
+          schedules: 10_000,
+          properties: figure3,
+        })
+        assertReplayable(raft, found, scenario)
+      }
+    },
+  )
+
   test(
     "8d.6",
     "Figure 8 is found within 20,000 schedules (3 servers)",
@@ -153,8 +167,10 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
   test(
     "8d.7",
     "bugs are found within 10,000 schedules",
-    { rules: [26], expensive: true, timeFactor: 40, points: 2 },
+    { rules: [25, 26], expensive: true, timeFactor: 40, points: 2 },
     () => {
+      assertCommitsInTwoTerms(3)
+
       for (const { what, servers, raft } of planted) {
         assertFinds(what, { raft, servers, seed: 12, schedules: 10_000, properties: figure3 })
       }
