@@ -236,6 +236,10 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     const properties = [noServer("always broken", () => true), happens("impossible", "step", () => false)]
     const failed = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 1, properties })
     assertEqual(failed.never, ["impossible"], 'a search that finds a violation before "impossible" has held: `never`')
+
+    const bothAtOnce = [noServer("always broken", () => true), happens("always holds", "step", () => true)]
+    const stopped = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 1, properties: bothAtOnce })
+    assertEqual(stopped.never, [], 'a search whose first transition is a violation, and "always holds" there: `never`')
   })
 
   test("8c.9", "a step that throws is reported", { rules: [24] }, () => {

@@ -149,9 +149,10 @@ group("9d", "Wait for the disk", () => {
     )
   })
 
-  const rules = [7, 8, 9, 10, 12, 13, 14, 15, 16]
+  // As a long test, this one is shown after the others, whose failures are easier to read.
+  const withModel = { rules: [7, 8, 9, 10, 12, 13, 14, 15, 16], timeFactor: 2, weight: 1 }
 
-  test("9d.7", "a crash or a partition may begin and end before, during or after a save", { rules }, () => {
+  test("9d.7", "a crash or a partition may begin and end before, during or after a save", withModel, () => {
     compareWithModel([])
     compareAlone(kinds.crash)
     compareAlone(kinds.partition)
@@ -219,6 +220,28 @@ group("9d", "Wait for the disk", () => {
       calls,
       ["step", "onStep", "step", "onStep"],
       "two servers get a heartbeat timeout at 100, and `timeToSave` is 0 for both: the order of their calls",
+    )
+  })
+
+  test("9d.12", "a save that a crash has lost stays lost, even if a new save has begun", { rules: [16] }, () => {
+    const { node } = protocols.saving
+    const faults = [crash("n1", { at: 120, for: 10 })]
+    const result = run({ node, servers: 1, duration: 490, timers: { heartbeat: 100 }, disk: constant(250), faults })
+
+    const scenario =
+      "n1's first step is to be saved from 100 to 350, but n1 crashes at 120, and restarts at 130. " +
+      "Its next step is saved from 230 to 480"
+    assertEqual(stepTimes(result, "n1"), [480], `${scenario}: when it finishes a step`)
+  })
+
+  test("9d.13", "an error from `serve` is also a finding if it comes after a save", { rules: [11, 14] }, () => {
+    const node = toyProtocol(() => ({ save: true, effects: [{ type: "accepted", index: 1, term: 1 }] }))
+    const { violation } = run({ node, servers: 1, timers: { heartbeat: 100 }, disk: constant(30) })
+
+    assertEqual(
+      [violation?.property, violation?.at],
+      ["step throws", 130],
+      "a step that is saved from 100 to 130 produces `accepted`, although nothing was proposed: violation",
     )
   })
 })

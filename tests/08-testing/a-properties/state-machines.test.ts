@@ -96,7 +96,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.21", "State Machine Safety ignores entries that have not been applied", { rules: [7, 9] }, () => {
+  test("8a.21", "State Machine Safety holds if entries are equal, or have not been applied", { rules: [7, 9] }, () => {
     const { assertBroken, assertHolds } = verdictsOf("State Machine Safety")
     const before = [server("n2", { currentTerm: 9, log: logOf(1, 2, 7), commitIndex: 3, lastApplied: 3 })]
     const history = { applied: entries({ firstIndex: 1, terms: [1, 2, 7] }) }
