@@ -224,7 +224,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         disk: diskWith(""),
         overrides: { isNew: false },
       })
-      await assertStartFails("its journal is damaged", { mentions: [fileName], disk: diskWith("#\n") })
+      await assertStartFails("its journal is damaged", { mentions: [options.data, fileName], disk: diskWith("#\n") })
 
       for (const call of ["append", "fsync"] as const) {
         const disk = new Disk()
