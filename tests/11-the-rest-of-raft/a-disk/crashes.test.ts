@@ -9,8 +9,8 @@ import { Disk } from "../../support/disk/disk.ts"
 import { crashes, isSame, logAfter, openOn, savedStates } from "../support/disk/saved-states.ts"
 import { project } from "../support/project.ts"
 
-group("11a", "The disk", { timeFactor: 3 }, () => {
-  test("11a.13", "the last of a thousand saves is restored", { rules: [2] }, () => {
+group("11a", "The disk", () => {
+  test("11a.13", "the last of a thousand saves is restored", { rules: [2], timeFactor: 3 }, () => {
     crashes.saveMany(new Random(1), (random, saved) => {
       const next = randomNext(random, saved)
       return next.snapshot === saved.snapshot ? next : saved // no compaction, so the log's file keeps growing
@@ -21,21 +21,31 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     crashes.crashInFirstOpen()
   })
 
-  test("11a.17", "after a crash at any point during a save, the old or new state is restored", { rules: [6] }, () => {
-    crashes.crashInSave()
-  })
+  test(
+    "11a.17",
+    "after a crash at any point during a save, the old or new state is restored",
+    { rules: [6], timeFactor: 3 },
+    () => {
+      crashes.crashInSave()
+    },
+  )
 
   test("11a.18", "after a crash during a save, later saves work", { rules: [6], timeFactor: 6 }, () => {
     crashes.saveAfterCrash()
   })
 
-  test("11a.19", "a second crash during recovery loses nothing", { rules: [6] }, () => {
+  test("11a.19", "a second crash during recovery loses nothing", { rules: [6], timeFactor: 3 }, () => {
     crashes.crashInRecovery([1, 3, 5, 7, 9, 13])
   })
 
-  test("11a.20", "the last save may be truncated at any byte, with the rest missing or zeroed", { rules: [6] }, () => {
-    crashes.truncateAtEveryByte([1, 3, 9])
-  })
+  test(
+    "11a.20",
+    "the last save may be truncated at any byte, with the rest missing or zeroed",
+    { rules: [6], timeFactor: 3 },
+    () => {
+      crashes.truncateAtEveryByte([1, 3, 9])
+    },
+  )
 
   test("11a.21", "a partly written snapshot does not corrupt the next one", { rules: [6] }, () => {
     const before = savedStates[2] ?? project.firstSaved([])
@@ -59,11 +69,16 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     }
   })
 
-  test("11a.22", "random saves and crashes, including crashes during recovery", { rules: [2, 6] }, () => {
-    forSeeds({ first: 1, count: 25 }, (seed) => {
-      crashes.crashAtRandom(new Random(seed), randomNext)
-    })
-  })
+  test(
+    "11a.22",
+    "random saves and crashes, including crashes during recovery",
+    { rules: [2, 6], timeFactor: 3 },
+    () => {
+      forSeeds({ first: 1, count: 25 }, (seed) => {
+        crashes.crashAtRandom(new Random(seed), randomNext)
+      })
+    },
+  )
 })
 
 /** A random state that a server might save next. */

@@ -5,7 +5,7 @@
 import { test, group, assertThrows } from "#suite"
 import { crashes, savedStates } from "../support/disk/saved-states.ts"
 
-group("11a", "The disk", { timeFactor: 3 }, () => {
+group("11a", "The disk", () => {
   test(
     "11a.12",
     "after a save throws, all later saves throw; once reopened, the storage works",

@@ -37,11 +37,11 @@ function* interruptedSaves(change: (before: Saved) => Saved) {
   }
 }
 
-group("11a", "The disk", { timeFactor: 3 }, () => {
+group("11a", "The disk", () => {
   test(
     "11a.14",
     "a long snapshot is restored, even if a chunk ends in the middle of an emoji",
-    { rules: [2, 5] },
+    { rules: [2, 5], timeFactor: 3 },
     () => {
       const emojis = "😀".repeat(1_100_000) // each is two UTF-16 code units, so a chunk may end between them
       for (const data of [emojis, `x${emojis}`]) {
@@ -71,7 +71,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   test(
     "11a.24",
     "a large snapshot is written in chunks and restored either completely or not at all",
-    { rules: [2, 5, 6] },
+    { rules: [2, 5, 6], timeFactor: 3 },
     () => {
       const data = Array.from({ length: 2_200 }, (_, i) => `"${i}"`.padEnd(1_000)).join(",")
       for (const { disk, when, isDone, allowed } of interruptedSaves((before) => withSnapshot(before, base, data))) {
@@ -114,7 +114,7 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
     },
   )
 
-  test("11a.32", "damage anywhere in a large snapshot is noticed", { rules: [7] }, () => {
+  test("11a.32", "damage anywhere in a large snapshot is noticed", { rules: [7], timeFactor: 3 }, () => {
     const { disk, before, after, scenario } = saveSnapshot("x".repeat(1.1 * mebibyte))
     for (const [name, bytes] of disk.durable) {
       const offsets = [Math.floor(bytes.length / 2), bytes.length - 1_000, bytes.length - 1]
@@ -124,4 +124,61 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
       }
     }
   })
+
+  test("11a.38", "a long log is restored, even after most of it has been replaced", { rules: [2] }, () => {
+    const disk = new Disk()
+    const storage = openOn(disk)
+    const long = { ...withSnapshot(storage.saved, base, "data", { entryCount: 600 }), currentTerm: 2 }
+    storage.save(storage.saved, long)
+    crashes.checkRestored(crashes.restoredFrom(disk.durable), [long], "a snapshot and 600 entries are saved")
+
+    const entries = long.log.entries.slice(0, 590).map((entry, i) => (i < 5 ? entry : { ...entry, term: 2 }))
+    const replaced = { ...long, log: { base, entries } }
+    storage.save(long, replaced)
+    const scenario = "595 of 600 entries are replaced by 585 with the same commands and another term"
+    crashes.checkRestored(crashes.restoredFrom(disk.durable), [replaced], scenario)
+  })
+
+  test("11a.39", "the last of hundreds of terms is restored", { rules: [2] }, () => {
+    const disk = new Disk()
+    const storage = openOn(disk)
+    let { saved } = storage
+    for (let currentTerm = 1; currentTerm <= 600; currentTerm++) {
+      const next = { ...saved, currentTerm }
+      storage.save(saved, next)
+      saved = next
+    }
+
+    crashes.checkRestored(crashes.restoredFrom(disk.durable), [saved], "the terms 1 to 600 are saved, one at a time")
+  })
+
+  test("11a.40", "a long snapshot that has more bytes than characters is restored", { rules: [2] }, () => {
+    const { disk, storage, after, scenario } = saveSnapshot(`x${"😀".repeat(550_000)}`)
+    const later = { ...after, currentTerm: 9 }
+    storage.save(after, later)
+    crashes.checkRestored(
+      crashes.restoredFrom(disk.durable),
+      [later],
+      `${scenario}, nearly all emojis, then a new term`,
+    )
+  })
+
+  test("11a.41", "the later chunks of a snapshot are fsynced too", { rules: [5] }, () => {
+    const { disk, scenario } = saveSnapshot("x".repeat(6 * mebibyte))
+    const expected = "at most about 4 MiB written between fsyncs"
+    assertTrue(disk.mostUnsynced <= 4.5 * mebibyte, { scenario, expected, got: `${disk.mostUnsynced} bytes` })
+  })
+
+  test(
+    "11a.42",
+    "saving a long snapshot is atomic, even if names reach the disk before contents",
+    { rules: [6] },
+    () => {
+      const data = "x".repeat(mebibyte + 1)
+      for (const { disk, when, allowed } of interruptedSaves((before) => withSnapshot(before, base, data))) {
+        const scenario = `a long snapshot is saved; the power fails ${when}; new names survive, unsynced data does not`
+        crashes.checkRestored(crashes.restoredFrom(disk.namesOnly), allowed, scenario)
+      }
+    },
+  )
 })

@@ -226,6 +226,19 @@ group("11a", "The disk", () => {
     const disk = new Disk()
     openOn(disk).close()
     assertEqual(disk.closed > 0, true, "after `close`: whether the folder is closed")
+
+    const full = new Disk()
+    const storage = openOn(full)
+    full.isFull = true
+    assertThrows(
+      () => storage.save(storage.saved, { ...storage.saved, currentTerm: 1 }),
+      { mentions: [] },
+      "the disk is full",
+    )
+
+    full.isFull = false
+    storage.close()
+    assertEqual(full.closed > 0, true, "after a failed save and `close`: whether the folder is closed")
   })
 
   test("11a.35", "an error from the folder is let through, and the call is not tried again", { rules: [6] }, () => {
