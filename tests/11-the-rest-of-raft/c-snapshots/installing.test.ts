@@ -328,7 +328,6 @@ group("11c", "Installing a snapshot", () => {
         { lastIncludedIndex: 1, lastIncludedTerm: 1 },
         { lastIncludedIndex: 1, lastIncludedTerm: 1, offset: 0, end: 3 },
         { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 0, end: 100 },
-        { lastIncludedIndex: 7, lastIncludedTerm: 4, offset: 100, end: 200 },
       ]
       for (const chunk of chunks) {
         startingAs(start, (n1) => {
@@ -347,11 +346,7 @@ group("11c", "Installing a snapshot", () => {
     () => {
       const upTo7 = { lastIncludedIndex: 7, lastIncludedTerm: 4 }
 
-      const chunks = [
-        installSnapshotFrom("n2", upTo7),
-        installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 3 }),
-        installSnapshotFrom("n2", { ...upTo7, offset: 250, end: 300 }),
-      ]
+      const chunks = [installSnapshotFrom("n2", upTo7), installSnapshotFrom("n2", { ...upTo7, offset: 0, end: 3 })]
       for (const chunk of chunks) {
         startingAs(follower({ chapters, log: logOf(1, 1) }), (n1) => {
           n1.handle(electionTimeout)

@@ -120,7 +120,7 @@ group("11f", "Check-quorum", () => {
     startingAs(start, (n1) => {
       n1.handle(electionTimeout)
       n1.ignoreResults()
-      n1.handle(successFrom("n2", { matchIndex: 0 }))
+      n1.handle(successFrom("n2", { matchIndex: 0 }), { times: 2 })
       n1.assertElectionTimerNotReset()
 
       n1.handleFromEach(["n3", "n4", "n5"], (id) => preVoteFrom(id))
