@@ -32,6 +32,8 @@ export interface Stage {
   readonly blackBoxGroups?: readonly string[]
   /** Whether its suite needs all its random seeds to catch bugs, so that none is left out for a slower language. */
   readonly needsAllSeeds?: boolean
+  /** Whether `verify` demands that each planted bug fails a test in the lesson step of a rule that the bug breaks. */
+  readonly catchesBugsInTheirStep?: boolean
   /** The folders of `solutions/tools/` that build on its solution. A kit seals and releases them with that solution. */
   readonly toolFolders?: readonly string[]
 }
@@ -106,6 +108,7 @@ export const testingStage: Stage = {
   title: "Testing",
   kind: "tool",
   processes: 4,
+  catchesBugsInTheirStep: true,
   toolFolders: ["figure-2", "fuzzer", "invariants", "situations"],
 }
 
@@ -115,6 +118,7 @@ export const simulationStage: Stage = {
   title: "Simulation",
   kind: "tool",
   processes: 4,
+  catchesBugsInTheirStep: true,
   toolFolders: ["hunt"],
 }
 
@@ -127,6 +131,7 @@ export const systemStage: Stage = {
   extraProcesses: 2,
   isIoBound: true,
   blackBoxGroups: ["10g"],
+  catchesBugsInTheirStep: true,
 }
 
 /**
@@ -140,6 +145,7 @@ export const fullStage: Stage = {
   kind: "store",
   processes: 4,
   isIoBound: true,
+  catchesBugsInTheirStep: true,
 }
 
 /** All projects, in the order of their numbers. */

@@ -69,7 +69,8 @@ export function jobsOf(stage: Stage, runsVariantsSeparately = false): readonly J
   for (const step of firstStepsOf(stage)) jobs.push({ ...step, stage, kind: "first step" })
 
   for (const bug of bugs) {
-    jobs.push({ stage, kind: "bug", bug: withCatchingTests(bug, readSpec(stage)), caughtBy: caughtBy.get(bug.id) })
+    const planted = withCatchingTests(bug, readSpec(stage), stage)
+    jobs.push({ stage, kind: "bug", bug: planted, caughtBy: caughtBy.get(bug.id) })
   }
   return jobs
 }

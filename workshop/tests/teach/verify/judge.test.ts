@@ -50,6 +50,21 @@ describe("verify", () => {
     )
   })
 
+  test("a project can demand that a bug fails a test in the lesson step of its rule", () => {
+    const rules = [3, 4].map((number, lessonStep) => ({ ...makeRule(number), group: "8a", lessonStep }))
+    const spec = { rules, hasChapters: false }
+    const strict = withCatchingTests(bug, spec, { catchesBugsInTheirStep: true })
+    const lenient = withCatchingTests(bug, spec)
+
+    const inStep = { id: "8a.1", rules: [3], timeFactor: 1 }
+    const citesLaterRule = { ...inStep, rules: [3, 4] }
+    const long = { ...inStep, timeFactor: 5 }
+
+    expect([inStep, citesLaterRule, long].map(strict.isCatcher)).toEqual([true, false, false])
+    expect([inStep, citesLaterRule, long].map(lenient.isCatcher)).toEqual([true, true, true])
+    expect(whySurvived([], strict)).toBe("survives: no test for rule 3 in that rule's lesson step fails")
+  })
+
   test("a bug is found by its id, with or without its project's number", () => {
     expect(findBug("vote-both").bug.id).toBe("vote-both")
     expect(findBug("7/vote-both").bug.id).toBe("vote-both")
