@@ -2,7 +2,7 @@
 import { test, group, assertEqual, assertTrue } from "#suite"
 import type { Session } from "../../../projects/10-the-system/contract.ts"
 import { once, open, plain } from "../../support/store/requests.ts"
-import { integer, ok, value } from "../../support/store/values.ts"
+import { integer, ok } from "../../support/store/values.ts"
 import { Machine } from "../support/project.ts"
 
 const maxSessions = 1_000

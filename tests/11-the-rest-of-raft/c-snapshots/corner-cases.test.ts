@@ -1,7 +1,7 @@
 /** Tests corner cases of snapshots, each with no more than the lesson step of its rule. */
 import { test, group, assertEqual } from "#suite"
 import { envelope, successFrom, voteFrom } from "../../support/inputs.ts"
-import { compacted, logOf, sentOfType, server } from "../../support/raft/build.ts"
+import { compacted, logOf, sentOfType } from "../../support/raft/build.ts"
 import { FullCluster } from "../support/clusters/full-cluster.ts"
 import { savedStateWith } from "../support/clusters/initial-states.ts"
 import { startingAs } from "../support/driver/driver.ts"

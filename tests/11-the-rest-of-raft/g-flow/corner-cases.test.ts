@@ -1,7 +1,7 @@
 /** Tests corner cases of flow control, each with no more than the lesson step of its rule. */
 import { test, group, assertEqual } from "#suite"
 import { electionTimeout, heartbeatTimeout, refusalFrom, successFrom, voteFrom } from "../../support/inputs.ts"
-import { candidate, compacted, leader, logOf } from "../../support/raft/build.ts"
+import { compacted, logOf } from "../../support/raft/build.ts"
 import { savedStateWith } from "../support/clusters/initial-states.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { leaderOfCluster, newLeader } from "../support/driver/starts.ts"
