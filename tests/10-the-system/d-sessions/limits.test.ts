@@ -1,22 +1,20 @@
 /** Tests the limits of sessions with short examples, none of which sends a command in an unknown session. */
 import { test, group, assertEqual, assertTrue } from "#suite"
-import type { Session } from "../../../projects/10-the-system/contract.ts"
 import { once, open, plain } from "../../support/store/requests.ts"
-import { integer, ok } from "../../support/store/values.ts"
+import { integer } from "../../support/store/values.ts"
 import { Machine } from "../support/project.ts"
 
 const maxSessions = 1_000
 
-/** A machine with sessions 1 to 999. The state is made up, since opening so many would take long. */
-function nearlyFullMachine({ oldest }: { readonly oldest: string }): Machine {
-  const sessions: Record<string, Session> = {}
-  for (let i = 1; i < maxSessions; i++) sessions[i] = { sequence: 1, reply: ok, used: 10_000 + i }
-
-  // Sorted as text, this time would come after all the others.
-  sessions[oldest] = { sequence: 1, reply: ok, used: 9_999 }
-
+/** A machine with sessions 1 to 999, of which session 2 is the least recently used. */
+function nearlyFullMachine(): Machine {
   const machine = new Machine()
-  machine.state = { ...machine.state, sessions, opened: maxSessions - 1, applied: 20_000 }
+  machine.apply(open)
+  machine.apply(open)
+  machine.apply(once("PING", { session: "2", sequence: 1 }))
+  machine.apply(once("PING", { session: "1", sequence: 1 }))
+
+  for (let opened = 2; opened < maxSessions - 1; opened++) machine.apply(open)
   return machine
 }
 
@@ -58,15 +56,15 @@ group("10d", "Client sessions", () => {
   })
 
   test("10d.29", "the 1,001st session evicts the one with the lowest `used`, and no other", { rules: [22] }, () => {
-    const machine = nearlyFullMachine({ oldest: "500" })
+    const machine = nearlyFullMachine()
     const names = Array.from({ length: maxSessions }, (_, i) => String(i + 1))
     const missing = () => names.filter((name) => !Object.hasOwn(machine.state.sessions, name))
-    const scenario = "the test sets up 999 sessions, of which session 500 has the lowest `used`"
+    const scenario = "999 sessions are open, of which session 2 was used longest ago"
 
     machine.apply(open)
     assertEqual(missing(), [], `${scenario}; one more is opened: the evicted sessions`)
 
     machine.apply(open)
-    assertEqual(missing(), ["500"], `${scenario}; two more are opened: the evicted sessions`)
+    assertEqual(missing(), ["2"], `${scenario}; two more are opened: the evicted sessions`)
   })
 })
