@@ -86,32 +86,41 @@ group("10f", "The client", () => {
     },
   )
 
-  // A client without this optional rule makes the test wait for its time limit, so it counts as slow.
-  const slow = { weight: 10 }
+  /** A client that asks one outdated server this often is trapped. The test need not wait until it gives up. */
+  const maxRedirects = 20
 
   test(
     "10f.36",
     "the client gets past servers that redirect to a leader that is gone",
-    { rules: [51], ...slow },
+    { rules: [51], timeFactor: 3 },
     async ({ after }) => {
       const run = async (roles: readonly string[]): Promise<void> => {
         const gone = { host: "127.0.0.1", port: await freePort() }
+        let reportTrapped: (description: string) => void = () => undefined
+        const trapped = new Promise<string>((resolve) => (reportTrapped = resolve))
+
+        const keepRedirecting = () => {
+          let redirects = 0
+          return () => {
+            redirects++
+            if (redirects === maxRedirects) reportTrapped(`${maxRedirects} redirects from one server, and no result`)
+            return moved(gone)
+          }
+        }
+
         const start = async (role: string) => {
           if (role === "gone") return gone
 
           const address = { ...gone, port: await freePort() }
-          const script = role === "leads" ? withSessions(() => ":1\r\n") : () => moved(gone)
+          const script = role === "leads" ? withSessions(() => ":1\r\n") : keepRedirecting()
           await ScriptedServer.start(after, script, address.port, address.host)
           return address
         }
 
         const client = connectClient(after, { addresses: await Promise.all(roles.map(start)) })
         const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
-        assertMatches(
-          await awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf)),
-          integer(1),
-          scenario,
-        )
+        const outcome = Promise.race([client.command("INCR", "n").catch(errorNameOf), trapped])
+        assertMatches(await awaiting(`a reply (${scenario})`, outcome), integer(1), scenario)
       }
 
       await Promise.all([run(["outdated", "leads", "gone"]), run(["outdated", "outdated", "leads", "gone"])])
