@@ -112,6 +112,7 @@ browserTest("a counterexample opens at the mistake; after a save it says whether
     page,
     /advanceCommitIndex projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*Count copies only/,
   )
+  await currentStep(page, /your project 6 projects.06-consensus.commitment.ts/)
   await page.getByRole("img", { name: "From n2 to n3, delivered: “I have it, up to entry 1" }).waitFor()
   expect(await accessibilityProblems(page)).toEqual([])
 
