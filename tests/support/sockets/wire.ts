@@ -2,6 +2,7 @@
 import type { Socket } from "node:net"
 import { awaiting, show, type After } from "#suite"
 import { replyEnd } from "../../../workshop/lib/replies.ts"
+import { oneLine } from "../../../workshop/lib/text/style.ts"
 import { openSocket } from "./sockets.ts"
 
 /** A raw TCP connection from the suite to a server, also used in project 10. It uses none of the code under test. */
@@ -38,7 +39,7 @@ export class Wire {
    * @returns the next reply
    */
   async command(...words: readonly string[]): Promise<string> {
-    this.#awaited = `a reply to ${words.join(" ").slice(0, 40)}`
+    this.#awaited = `a reply to ${oneLine(words.join(" ").slice(0, 40))}`
     this.send(request(...words))
     return await this.reply()
   }
