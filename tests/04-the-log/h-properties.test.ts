@@ -296,12 +296,8 @@ group("4h", "Properties of every log and every message", () => {
     "the functions handle long logs and messages",
     { rules: [1, 2, 3, 4, 9, 10, 11], timeFactor: 10 },
     () => {
-      citing([1], () => {
-        assertReadsFewEntries("lastIndex", sampledProject.lastIndex)
-      })
-      citing([2], () => {
-        assertReadsFewEntries("termAt index 500", (log) => sampledProject.termAt(log, 500))
-      })
+      citing([1], () => assertReadsFewEntries("lastIndex", sampledProject.lastIndex))
+      citing([2], () => assertReadsFewEntries("termAt index 500", (log) => sampledProject.termAt(log, 500)))
 
       const long = { base: { index: 0, term: 0 }, entries: Array<Entry>(150_000).fill({ term: 1, command: "x" }) }
       const scenario = "a log with 150,000 entries in term 1"

@@ -150,13 +150,16 @@ group("9d", "Wait for the disk", () => {
   })
 
   // As a long test, this one is shown after the others, whose failures are easier to read.
-  const withModel = { rules: [7, 8, 9, 10, 12, 13, 14, 15, 16], timeFactor: 2, weight: 1 }
-
-  test("9d.7", "a crash or a partition may begin and end before, during or after a save", withModel, () => {
-    compareWithModel([])
-    compareAlone(kinds.crash)
-    compareAlone(kinds.partition)
-  })
+  test(
+    "9d.7",
+    "a crash or a partition may begin and end before, during or after a save",
+    { rules: [7, 8, 9, 10, 12, 13, 14, 15, 16], timeFactor: 2, weight: 1 },
+    () => {
+      compareWithModel([])
+      compareAlone(kinds.crash)
+      compareAlone(kinds.partition)
+    },
+  )
 
   test("9d.8", "a client gets its reply only when the step is saved", { rules: [14] }, () => {
     const { node } = protocols.applyingAtOnce

@@ -144,8 +144,8 @@ export function checkCost<S extends { readonly log: Log }>(
 
 /**
  * Returns equal states that count how often a look at one log's entries follows a look at the other's. It would be
- * unfair to count every look, because project 4 allows `lastTerm` and `entriesFrom` to scan a log. A log that the states
- * share stays shared.
+ * unfair to count every look, because project 4 allows `lastTerm` and `entriesFrom` to scan a log. A log that the
+ * states share stays shared.
  */
 function withCountedSwitches<S extends { readonly log: Log }>(before: S, after: S) {
   let switches = 0
