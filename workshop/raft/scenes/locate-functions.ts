@@ -24,8 +24,9 @@ export function functionLocator(source: CodeSource): (parts: readonly string[]) 
   const ownStages = [...raftStages, fullStage].filter(({ n }) => !source.referenceProjects.includes(n))
   const projects = ownStages.map((stage) => ({ stage, code: new StudentCode(stage, source.sourceRoot) }))
 
+  // The lab checks only the rules of projects 4 to 7, and the editor in the browser has no later spec.
   const files: Record<string, Location> = {}
-  for (const stage of ownStages) {
+  for (const stage of ownStages.filter((own) => raftStages.includes(own))) {
     // A project begins with its rules of Raft. A service or a server comes later, in another file.
     const [file] = filesImplementing(stage, readSpec(stage).rules, source.sourceRoot)
     if (file !== undefined) files[projectFileName(stage.n)] = { file }
