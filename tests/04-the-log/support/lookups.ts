@@ -1,6 +1,7 @@
-/** Finds out whether a lookup scans the log. It counts reads, since a measured time would depend on the machine. */
+/** Finds out whether a lookup scans the log. */
 import { assertTrue } from "#suite"
 import type { Entry, Log } from "../../../projects/04-the-log/contract.ts"
+import { watchReads } from "../../support/watch-reads.ts"
 
 const logLength = 1000
 
@@ -11,17 +12,13 @@ const maxReads = 50
 export function assertReadsFewEntries(description: string, lookUp: (log: Log) => unknown): void {
   // The suite skips what is frozen already. Otherwise, it would read every entry in order to freeze it.
   const entry = Object.freeze({ term: 1, command: "x" })
-  const entries = Object.freeze(Array<Entry>(logLength).fill(entry))
+  const plain = Array<Entry>(logLength).fill(entry)
+
+  // Sending the log to a program in Python or Go does not count as reading it.
+  const entries = Object.freeze(Object.defineProperty([...plain], "toJSON", { value: () => plain }))
+
   let reads = 0
-
-  const get = (target: readonly Entry[], key: string | symbol): unknown => {
-    if (key === "toJSON") return () => target // sending the log to a program in Python or Go does not count
-
-    const isIndex = typeof key === "string" && /^\d/.test(key)
-    if (isIndex) reads++
-    return Reflect.get(target, key)
-  }
-  lookUp({ base: { index: 0, term: 0 }, entries: new Proxy(entries, { get }) })
+  lookUp({ base: { index: 0, term: 0 }, entries: watchReads(entries, () => reads++) })
 
   assertTrue(reads <= maxReads, {
     scenario: `a log with ${logLength} entries: ${description}`,

@@ -3,8 +3,7 @@ import { test, group, assertEqual, assertTrue } from "#suite"
 import { once, open, plain } from "../../support/store/requests.ts"
 import { integer } from "../../support/store/values.ts"
 import { Machine } from "../support/project.ts"
-
-const maxSessions = 1_000
+import { maxSessions } from "../support/sessions/model.ts"
 
 /** A machine with sessions 1 to 999, of which session 2 is the least recently used. */
 function nearlyFullMachine(): Machine {

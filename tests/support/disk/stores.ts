@@ -2,6 +2,7 @@
 import { assertTrue } from "#suite"
 import type { Json, Log } from "../../../projects/03-planning/contract.ts"
 import { Disk, type CrashEffects } from "./disk.ts"
+import { watchReads } from "../watch-reads.ts"
 
 /** An open journal or storage. */
 export interface OpenStore<S> {
@@ -152,17 +153,14 @@ function withCountedSwitches<S extends { readonly log: Log }>(before: S, after: 
   let lastRead: Log["entries"] | undefined
 
   const watch = ({ base, entries }: Log): Log => {
-    const get = (target: Log["entries"], key: string | symbol): unknown => {
-      const isIndex = typeof key === "string" && /^\d/.test(key)
-      if (isIndex && target !== lastRead) {
-        switches++
-        lastRead = target
-      }
-      return Reflect.get(target, key)
+    const onRead = (): void => {
+      if (entries !== lastRead) switches++
+      lastRead = entries
     }
+
     // Freeze the log here, so that the suite skips it. The suite deeply freezes the arguments of the student's
     // functions, which would count as reading every entry.
-    return Object.freeze({ base, entries: new Proxy(entries, { get }) })
+    return Object.freeze({ base, entries: watchReads(entries, onRead) })
   }
 
   const log = watch(before.log)
