@@ -53,7 +53,7 @@ const copied = [
   "docs/assets/scenes/",
 ]
 
-/** A kit has neither Vitest nor the editor for the browser, so it does not get the pages about those. */
+/** A kit cannot run the suites in Vitest, and has no editor for the browser, so it lacks the pages about those. */
 const notCopied = ["docs/learn/vitest.md", editorGuide]
 
 /**
@@ -61,7 +61,7 @@ const notCopied = ["docs/learn/vitest.md", editorGuide]
  * extension `.in`.
  */
 const assistantFiles = ["AGENTS.md", "CLAUDE.md", ".github/copilot-instructions.md"]
-const templated = ["README.md", ...assistantFiles]
+const templated = ["README.md", "vitest.config.ts", ...assistantFiles]
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
@@ -168,6 +168,7 @@ const keptPackages = [
   "typescript-7",
   "typescript-eslint",
   "vitepress",
+  "vitest",
   "zod",
 ]
 

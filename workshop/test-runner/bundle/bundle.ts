@@ -61,7 +61,7 @@ export interface BundleOptions extends Pick<CompileOptions, "probed"> {
 }
 
 /** The id of esbuild's message about an `import()` whose argument is not a string literal. */
-const computedImport = "unsupported-dynamic-import"
+export const computedImport = "unsupported-dynamic-import"
 
 /**
  * The options that emulate the grader's sandbox. The project's bundle gets the restricted `process`. The global

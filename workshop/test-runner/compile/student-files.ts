@@ -89,6 +89,24 @@ export class StudentFiles {
     return [".ts", ".mts", ".js", ".mjs"].some((extension) => found?.endsWith(extension)) ? found : undefined
   }
 
+  /** These files, and all that they import by relative paths, directly or indirectly. */
+  async withImports(paths: readonly string[]): Promise<readonly string[]> {
+    // The loop also visits the files that it adds.
+    const found = new Set(paths)
+    for (const path of found) {
+      const outline = await this.outline(path)
+      if (!outline) continue
+
+      const named = [...outline.imports.values()].map((imported) => imported.path)
+      for (const imported of [...named, ...outline.stars, ...outline.bare]) {
+        const target = this.find(path, imported)
+        if (target !== undefined) found.add(target)
+      }
+    }
+
+    return [...found]
+  }
+
   /** The state of each export that a project's skeleton declares. */
   readonly studentExports = memoize(async (stage: Stage): Promise<readonly StudentExport[]> => {
     const declaredExports = await exportsDeclaredBy(stage)

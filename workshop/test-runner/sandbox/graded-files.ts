@@ -1,6 +1,7 @@
 /** Which of a student's files `grade` reads. `test` refuses a project that needs any other. */
 import { lstatSync, readdirSync } from "node:fs"
 import { join, posix } from "node:path"
+import { isStudentTest } from "../../course/project-files.ts"
 
 export const limits = {
   files: 2_000,
@@ -22,7 +23,8 @@ const unwanted =
   /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MACOSX|__virtual__|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
 
 export const depthOf = (path: string): number => path.split("/").length
-export const isWanted = (path: string): boolean => !unwanted.test(path) && depthOf(path) <= limits.depth
+export const isWanted = (path: string): boolean =>
+  !unwanted.test(path) && !isStudentTest(path) && depthOf(path) <= limits.depth
 
 /** Whether a file counts as source: the bundler can import it, or it is in a folder made by `start --language`. */
 export const isSource = (path: string): boolean => /\.([cm]?[jt]s|[jt]sx|json|txt)$|^projects\/[a-z]+\//.test(path)
@@ -44,6 +46,7 @@ export function whyPathOrSizeIsRejected(path: string, size: number | null): stri
 
 /** Returns the reason why `grade` would not read this file of `sourceRoot`, or `undefined` if it would read it. */
 export function whyFileIsNotGraded(sourceRoot: string, path: string): string | undefined {
+  if (isStudentTest(path)) return "it is a test; move the code that your project needs to another file"
   if (!isWanted(path)) return "its path is too deep, or has a name that tools use, such as node_modules; move it"
   if (!isSource(path)) return "its name must end in .ts, .js, .json or .txt"
 

@@ -3,7 +3,6 @@ import { writeFileSync } from "node:fs"
 import { requireWritable } from "../../../lib/files.ts"
 import { passes, toJson } from "../../../test-runner/run/outcome.ts"
 import { isMineOrReference } from "../../../course/whose.ts"
-import { namedStage } from "../../../test-runner/progress/progress.ts"
 import { withCleanUp } from "../../../lib/clean-up.ts"
 import { TestSession, type TestSelection, type SessionOptions } from "../../../test-runner/test-session.ts"
 import { readSpec } from "../../../course/spec.ts"
@@ -11,6 +10,7 @@ import type { Stage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { testToInspect } from "./inspect.ts"
 import { testOnce } from "./test-once.ts"
+import { parseTarget } from "./test-target.ts"
 import { watch } from "./watch.ts"
 import { formatJson } from "../../../lib/text/style.ts"
 
@@ -31,7 +31,7 @@ export async function test(target: string | undefined, options: TestOptions): Pr
     return tryTests(target, options.bug, options.on)
   }
 
-  const { stage, only } = parseTarget(target, options.test ?? [])
+  const { stage, only } = await parseTarget(target, options.test ?? [])
   if (options.watch && !isMineOrReference(options.subject)) {
     throw new UsageError("--watch cannot be used with --subject DIR: it only watches your own projects")
   }
@@ -77,16 +77,4 @@ async function runAndPrintJson(session: TestSession, selection: TestSelection): 
   const outcome = await session.run({}, selection)
   process.stdout.write(formatJson(toJson(outcome)))
   return passes(outcome)
-}
-
-/**
- * Works out the project and the tests to run from the arguments. The id of a test or a group begins with its project's
- * number, so `test 1d.4` and `test --test 1d.4` need no separate number.
- */
-function parseTarget(target: string | undefined, tests: readonly string[]): { stage: Stage; only: readonly string[] } {
-  const projectOf = (id = ""): string | undefined => /^(\d+)[a-z]/.exec(id)?.[1]
-  if (target !== undefined && projectOf(target) !== undefined) {
-    return { stage: namedStage(projectOf(target)), only: [target, ...tests] }
-  }
-  return { stage: namedStage(target ?? projectOf(tests[0])), only: tests }
 }

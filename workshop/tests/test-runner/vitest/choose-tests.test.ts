@@ -16,8 +16,16 @@ test.each([
   "tests/04-the-log/a-reading.test.ts:21",
   join(root, "tests/04-the-log"),
 ])("the filter %s selects only the student's code", (filter) => {
-  expect(projectsFor({ filters: [filter] })).toEqual(["mine"])
+  const projects = projectsFor({ filters: [filter] })
+  expect(projects.filter((name) => name !== "my-tests")).toEqual(["mine"]) // a student's clone may have such tests
 })
+
+test.each(["projects", "./projects/", "projects\\04-the-log"])(
+  "the filter %s selects the student's tests",
+  (filter) => {
+    expect(projectsFor({ filters: [filter] })).toEqual(["my-tests"])
+  },
+)
 
 test("a path to our own tests selects every kind of them", () => {
   expect(projectsFor({ filters: ["workshop/tests/pages/game"] })).toEqual(expect.arrayContaining(["workshop", "e2e"]))
@@ -28,12 +36,12 @@ test("a run that selects nothing checks the course, without the tests that need 
 })
 
 test("a test's name does not select the reference solution", () => {
-  expect(projectsFor({ hasNamePattern: true })).toEqual(["mine", "workshop"])
+  expect(projectsFor({ hasNamePattern: true })).toEqual(["mine", "my-tests", "workshop"])
 })
 
 test.each(["tests", "projects"])("a run in %s/04-the-log tests the student's project 4", (folder) => {
   const choice = chooseTests({ ...bare, workingFolder: join(root, folder, "04-the-log") })
-  expect(choice).toMatchObject({ projects: ["mine"], suitesFolder: "tests/04-the-log" })
+  expect(choice).toMatchObject({ projects: folder === "tests" ? ["mine"] : ["mine", "my-tests"], stage: { n: 4 } })
 })
 
 test("--project and an editor can choose between the student's code and the reference solution", () => {

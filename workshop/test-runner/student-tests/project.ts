@@ -1,0 +1,53 @@
+/** The Vitest project for the tests that students write in `projects/`. A kit's configuration has no other. */
+import { join } from "node:path"
+import type { Plugin, TestProjectInlineConfiguration } from "vitest/config"
+import type { Vitest } from "vitest/node"
+import { root } from "../../lib/root.ts"
+import type * as Bundle from "./bundle.ts"
+
+const here = join(root, "workshop/test-runner/student-tests")
+
+/** The code under test is bundled, so Vitest does not see what a test imports, and has to be told what to watch. */
+export const forceRerunTriggers = ["**/{projects,solutions}/**"]
+
+/** @param folder  the folder in which to look for tests, relative to the root */
+export function studentTests(folder = "projects"): TestProjectInlineConfiguration {
+  return {
+    test: { name: "my-tests", include: [`${folder}/**/*.test.ts`], setupFiles: [join(here, "refuse-mocks.ts")] },
+    plugins: [bundlingPlugin()],
+  }
+}
+
+/** Gives Vitest each test file as a bundle, since only our bundler lets unwritten functions fall back (ADR 9). */
+function bundlingPlugin(): Plugin {
+  let running: Vitest | undefined
+
+  return {
+    name: "workshop:student-tests",
+    enforce: "pre",
+
+    configureVitest({ vitest, project }) {
+      running = vitest
+
+      // In watch mode, Vitest would keep a bundle until the test file itself changes.
+      vitest.config.reporters.push({
+        onTestRunStart(files) {
+          for (const file of files) {
+            if (file.project === project) vitest.invalidateFile(file.moduleId)
+          }
+        },
+      })
+    },
+
+    async load(path) {
+      if (!running || !path.endsWith(".test.ts")) return undefined
+
+      // An ordinary import would make the bundler a part of the configuration, which every run of Vitest loads.
+      const { bundleStudentTest } = await running.import<typeof Bundle>(join(here, "bundle.ts"))
+      const { code, map, notes } = await bundleStudentTest(path)
+
+      for (const note of notes) running.logger.warn(note)
+      return { code, map }
+    },
+  }
+}
