@@ -2,9 +2,10 @@
  * Provided: runs your server (`--serve`) or your client in a terminal. `npx workshop cli` runs this file with the
  * reference client.
  */
-import { connect, startServer, type Client, type RespValue } from "#01-kv-server"
+import { connect, startServer, type Client } from "#01-kv-server"
 import { createInterface } from "node:readline/promises"
 import { parseArgs } from "node:util"
+import { formatReply, toBytes } from "./format-reply.ts"
 
 const usage = "usage: npx workshop run 1 [--serve] [--port 6380] [--host 127.0.0.1] [command]"
 
@@ -13,10 +14,6 @@ const interrupted = 130
 
 /** `MOVED 0 host:port`. An IPv6 host is in brackets. */
 const movedReply = /^MOVED \d+ \[?(.+?)\]?:(\d+)$/
-
-/** Converts between the text that the user types and the bytes that the protocol carries. */
-const toBytes = (text: string): string => Buffer.from(text, "utf8").toString("latin1")
-const toText = (bytes: string): string => Buffer.from(bytes, "latin1").toString("utf8")
 
 async function serve(host: string, port: number): Promise<void> {
   const server = await startServer({ host, port })
@@ -102,26 +99,6 @@ async function repl(host: string, port: number): Promise<void> {
 /** Splits a line on spaces. A word in double quotes may contain spaces. */
 function split(line: string): string[] {
   return [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare ?? "")
-}
-
-function formatReply(reply: RespValue, indent = ""): string {
-  switch (reply.type) {
-    case "simple":
-      return toText(reply.value)
-    case "error":
-      return `(error) ${toText(reply.value)}`
-    case "integer":
-      return `(integer) ${reply.value}`
-    case "bulk":
-      return reply.value.includes("\n") ? toText(reply.value) : JSON.stringify(toText(reply.value))
-    case "null":
-      return "(nil)"
-    case "array":
-      if (reply.items.length === 0) return "(empty array)"
-      return reply.items
-        .map((item, i) => `${i === 0 ? "" : indent}${String(i + 1)}) ${formatReply(item, indent + "   ")}`)
-        .join("\n")
-  }
 }
 
 try {

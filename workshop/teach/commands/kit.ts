@@ -3,7 +3,8 @@
  * it. `teach/kit/` does the work.
  */
 import { join, relative, resolve } from "node:path"
-import { makeKit, releaseSolutions, requireEmptyFolder, updateKit, type KitContents } from "../kit/make.ts"
+import { requireEmptyFolder } from "../../lib/empty-folder.ts"
+import { makeKit, releaseSolutions, updateKit, type KitContents } from "../kit/make.ts"
 import { hashSources, requireRecorded } from "../kit/up-to-date.ts"
 import { siteFiles } from "../site/site.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"

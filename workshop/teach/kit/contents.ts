@@ -8,6 +8,7 @@ import { readSkeletons } from "../../course/skeletons.ts"
 import { referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson } from "../../lib/text/style.ts"
+import { sectionsFor } from "../../lib/text/template.ts"
 import { routeFile } from "../../course/routes.ts"
 import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
@@ -96,23 +97,6 @@ function renderTemplate(path: string, facts: readonly string[]): string {
   const rows = stages.map(({ n, name, title }) => `| ${n} | [${title}](projects/${name}/README.md) |`)
   const text = read(`workshop/teach/kit/files/${posix.basename(path)}.in`)
   return sectionsFor(facts, text).replace("PROJECTS", rows.join("\n"))
-}
-
-/**
- * Keeps the sections of a template whose conditions are all among `facts`. A section starts at a line that lists its
- * conditions, such as `<!-- no suites, solutions -->`. The section after `<!-- end -->` is always kept.
- */
-function sectionsFor(facts: readonly string[], text: string): string {
-  const kept: string[] = []
-  let isIncluded = true
-
-  for (const line of text.split("\n")) {
-    const conditions = /^<!-- (.*) -->$/.exec(line)?.[1]?.split(", ")
-    if (conditions) isIncluded = conditions.every((condition) => condition === "end" || facts.includes(condition))
-    else if (isIncluded) kept.push(line)
-  }
-
-  return kept.join("\n")
 }
 
 /** Turns links into plain text if their target is not in the kit. */

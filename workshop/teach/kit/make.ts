@@ -1,8 +1,8 @@
 /** Creates and updates a kit, the repository that students get, and releases solutions into it. */
 import { execSync } from "node:child_process"
-import { chmodSync, existsSync, mkdtempSync, rmSync, readdirSync, statSync, readFileSync } from "node:fs"
+import { chmodSync, existsSync, mkdtempSync, rmSync, readFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { isAbsolute, join, relative, sep } from "node:path"
+import { join } from "node:path"
 import { filesIn, workshopVersion, writeFiles, hashFiles, type Files } from "../../lib/files.ts"
 import { git, tryGit } from "../../lib/git.ts"
 import type { Kit } from "../../course/sealed/kit-info.ts"
@@ -110,19 +110,6 @@ async function composeKit({ suites, references, released, repositoryUrl }: KitCo
     released: released.map(({ n }) => n),
   }
   return files.set(kitFile, formatJson(kit))
-}
-
-/** Throws if the folder is not empty or is inside this repository. */
-export function requireEmptyFolder(out: string): void {
-  const fromRoot = relative(root, out) // absolute if it is on another drive
-  const isOutside = fromRoot.split(sep)[0] === ".." || isAbsolute(fromRoot)
-  if (!isOutside) {
-    throw new UsageError(`${out} is inside this repository: choose a folder outside it`)
-  }
-
-  if (!existsSync(out)) return
-  if (!statSync(out).isDirectory()) throw new UsageError(`${out} exists but is not a folder`)
-  if (readdirSync(out).length > 0) throw new UsageError(`${out} is not empty: choose a new folder`)
 }
 
 function writeKit(out: string, files: Files): void {

@@ -21,7 +21,7 @@ import { outlineOf } from "./outline-cache.ts"
 import { namesFrom } from "./outline.ts"
 import { skeletonText } from "./declared-exports.ts"
 import { possibleFilesFor } from "./possible-files.ts"
-import { StudentFiles, type StudentExport } from "./student-files.ts"
+import { StudentFiles, type ExportLocation, type StudentExport } from "./student-files.ts"
 import { exercises, moduleNameOf, type Exercise } from "../../course/exercises.ts"
 
 /** A file in a project's folder, or of a tool that builds on its reference solution. */
@@ -43,10 +43,13 @@ export function projectFileAt(
 
 /** One line of a facade. */
 interface Reexport {
-  /** Such as `*` or `{ encode as default }`. */
-  readonly specifier: string
+  /** The export's names in `from` and in the facade. Both are `*` for all exports. */
+  readonly name: string
+  readonly as: string
   readonly from: OnResolveResult
 }
+
+type ImportRequest = Pick<OnResolveArgs, "path" | "importer">
 
 /** Resolves the imports of one build. */
 export class Imports {
@@ -87,7 +90,7 @@ export class Imports {
       }
 
       builder.onLoad({ filter: /.*/, namespace: "facade" }, ({ path }) => {
-        const lines = this.#facades.get(path)?.map(({ specifier }, i) => `export ${specifier} from "${i}"`)
+        const lines = this.#facades.get(path)?.map((line, i) => `export ${formatSpecifier(line)} from "${i}"`)
         return { contents: lines?.join("\n") ?? "" }
       })
       builder.onLoad({ filter: /.*/, namespace: "skeleton" }, ({ path }) => {
@@ -123,10 +126,41 @@ export class Imports {
   }
 
   /**
+   * Follows an imported name through all facades, to the file that a bundle would take it from. That file need not exist.
+   * @param specifier  a relative path, or `#NN-name`
+   * @param name  `*` leads to the file from which the names come that no facade redirects
+   */
+  async follow(importer: string, specifier: string, name: string): Promise<ExportLocation> {
+    const request = { importer, path: specifier }
+    let module = await (specifier.startsWith("#") ? this.#resolveProject(request) : this.#resolveRelative(request))
+    let currentName = name
+
+    while (module?.namespace === "facade") {
+      const lines = this.#linesOf(module)
+      const named = lines.find(({ as }) => as === currentName)
+      module = (named ?? lines.find(({ as }) => as === "*"))?.from
+      currentName = named?.name ?? currentName
+    }
+
+    const path = module?.path ?? this.#files.find(importer, specifier) ?? join(dirname(importer), specifier)
+    return { path, name: currentName }
+  }
+
+  /** The reference solution's exports that replace those of a student's file, by the names that they have there. */
+  async replacementsIn(path: string): Promise<ReadonlyMap<string, ExportLocation>> {
+    const lines = this.#linesOf(await this.#facadeFor(path)).filter(({ from }) => from.path !== path)
+    return new Map(lines.map(({ name, as, from }) => [as, { path: from.path ?? path, name }]))
+  }
+
+  #linesOf(facade: OnResolveResult | undefined): readonly Reexport[] {
+    return this.#facades.get(facade?.path ?? "") ?? []
+  }
+
+  /**
    * Resolves an import of `#NN-name`. The result is the same in every file, so a `package.json` of the student's own
    * has no effect.
    */
-  async #resolveProject({ path, importer }: OnResolveArgs): Promise<OnResolveResult> {
+  async #resolveProject({ path, importer }: ImportRequest): Promise<OnResolveResult> {
     const exercise = exercises.find((each) => moduleNameOf(each) === path)
     if (exercise) return this.#resolveExercise(exercise)
 
@@ -150,7 +184,7 @@ export class Imports {
 
     const studentModule = (await this.#facadeFor(index)) ?? { path: index }
     if (added.length === 0) return studentModule
-    return this.#addFacade(`${path} with ${wanted.join()}`, [{ specifier: "*", from: studentModule }, ...added])
+    return this.#addFacade(`${path} with ${wanted.join()}`, [{ name: "*", as: "*", from: studentModule }, ...added])
   }
 
   #resolveExercise({ stage, file }: Exercise): OnResolveResult {
@@ -165,7 +199,7 @@ export class Imports {
    * Resolves an import by a relative path.
    * @returns `undefined` if the bundler can resolve the import itself
    */
-  async #resolveRelative({ path, importer }: OnResolveArgs): Promise<OnResolveResult | undefined> {
+  async #resolveRelative({ path, importer }: ImportRequest): Promise<OnResolveResult | undefined> {
     const target = join(dirname(importer), path)
     const solution = projectFileAt(target, root, "solutions")
 
@@ -221,9 +255,9 @@ export class Imports {
     // If everything is replaced, the file does not run at all, so an error at its top level cannot reach other tests.
     const from = { path, sideEffects: exported.length > replaced.length }
 
-    const kept: Reexport[] = [{ specifier: "*", from }]
+    const kept: Reexport[] = [{ name: "*", as: "*", from }]
     // `export *` does not include the default export.
-    if (exported.includes("default") && !isDefaultReplaced) kept.push({ specifier: "{ default }", from })
+    if (exported.includes("default") && !isDefaultReplaced) kept.push({ name: "default", as: "default", from })
     return this.#addFacade(relative(sourceRoot, path), [...kept, ...replaced])
   }
 
@@ -243,14 +277,15 @@ export class Imports {
     const lines = studentExports.map(async (studentExport): Promise<Reexport> => {
       if (studentExport.state !== "missing") {
         const { path, name } = studentExport.at
-        return { specifier: formatSpecifier(name, studentExport.name), from: (await this.#facadeFor(path)) ?? { path } }
+        return { name, as: studentExport.name, from: (await this.#facadeFor(path)) ?? { path } }
       }
       if (studentExport.stubs.length === 0 || mayFallBack(this.#source, stage, studentExport)) {
         return this.#reexportReference(stage, studentExport, studentExport.name)
       }
       // The code under test never falls back to the reference, even if the student has deleted it.
       return {
-        specifier: `{ ${studentExport.name} }`,
+        name: studentExport.name,
+        as: studentExport.name,
         from: { path: this.#files.pathOf(stage, file), namespace: "skeleton" },
       }
     })
@@ -270,7 +305,8 @@ export class Imports {
   #reexportReference(stage: Stage, studentExport: StudentExport, as: string): Reexport {
     if (!this.#source.referenceProjects.includes(stage.n)) this.#taken.set(studentExport, stage)
     return {
-      specifier: formatSpecifier(studentExport.name, as),
+      name: studentExport.name,
+      as,
       from: resolveToReference({ stage, file: studentExport.file }),
     }
   }
@@ -281,7 +317,8 @@ export class Imports {
   }
 }
 
-const formatSpecifier = (name: string, as: string): string => `{ ${JSON.stringify(name)} as ${JSON.stringify(as)} }`
+const formatSpecifier = ({ name, as }: Reexport): string =>
+  name === "*" ? "*" : `{ ${JSON.stringify(name)} as ${JSON.stringify(as)} }`
 
 /**
  * The path of a file of the reference solution. In a kit, the file may not exist on disk: `read-files.ts` then provides

@@ -7,10 +7,10 @@ import { commandProblems } from "../docs/commands.ts"
 import { exitCodes, expectExit, expectSuccess, expectUsageError, runInProcess } from "../helpers/run-here.ts"
 import { edition } from "../../bin/main.ts"
 
-test("--help has every command, in four groups, on 40 lines of 80 columns", async () => {
+test("--help has every command, in four groups, on 41 lines of 80 columns", async () => {
   const { out } = await runInProcess("--help")
 
-  expect(out).toMatch(/^(.{0,80}\n){1,40}$/)
+  expect(out).toMatch(/^(.{0,80}\n){1,41}$/)
 
   const headings = out.match(/^\S+$/gm)
   expect(headings).toEqual(["Learn", "See", "Break", "Teach"])

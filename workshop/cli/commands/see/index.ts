@@ -5,6 +5,7 @@ import {
   integer,
   onOption,
   programOptions,
+  projectOption,
   subjectOption,
   whoseOption,
   withPageOptions,
@@ -12,8 +13,6 @@ import {
 import { describeClusterPorts, raftPortOffset } from "./cluster-ports.ts"
 
 const firstClientPort = 8001
-
-const projectOption = (help: string) => new Option("--project <n>", help).choices(["10", "11"]).default("10")
 
 export function addSeeCommands(program: Command): void {
   withPageOptions(programOptions(program.command("lab"), "cluster"))

@@ -1,0 +1,95 @@
+/** Fills in the README of an exported repository, which says who wrote which part. */
+import { join } from "node:path"
+import { readText } from "#host/files"
+import { isStudentTest } from "../../course/project-files.ts"
+import { isWrittenByStudents, skeletonOf } from "../../course/skeletons.ts"
+import { folder, stages, type Stage } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
+import { formatList } from "../../lib/text/list.ts"
+import { sectionsFor } from "../../lib/text/template.ts"
+import type { Fallback } from "../../test-runner/compile/fallbacks.ts"
+import { isScript, type LinkedFile } from "./linker.ts"
+import { templateFolder, type Author } from "./sources.ts"
+
+export interface Description {
+  /** The name of the repository's folder. */
+  readonly name: string
+  /** The project whose server it runs. */
+  readonly stage: Stage
+  /** The functions that the student has begun, and in whose place the reference solution runs. */
+  readonly begun: readonly Pick<Fallback, "name" | "file" | "project">[]
+}
+
+/** What each project's folder is for, in words for somebody who does not know the course. */
+const purposes: Readonly<Record<Stage["n"], string>> = {
+  1: "the store's commands, and the Redis protocol",
+  2: "an exercise in event-driven design, which the servers don't use",
+  3: "a server's state, its messages, and the network",
+  4: "Raft's log",
+  5: "log replication",
+  6: "committing and applying entries",
+  7: "leader election",
+  8: "safety invariants and a fuzzer, which the servers don't use",
+  9: "parts of a deterministic simulator, which the servers don't use",
+  10: "the server, its storage, sessions and the client",
+  11: "extensions of Raft",
+}
+
+export function formatReadme(files: readonly LinkedFile[], { name, stage, begun }: Description): string {
+  const tests = files.filter(({ author, path }) => author === "student" && isStudentTest(path) && isScript(path))
+
+  const facts = [`project ${stage.n}`]
+  if (tests.length > 0) facts.push("tests")
+  if (begun.length > 0) facts.push("begun")
+  if (files.some(({ author }) => author === "reference")) facts.push("reference")
+  if (stages.slice(stage.n).some((later) => filesOf(later, files).length > 0)) facts.push("unused chapters")
+
+  const values: Readonly<Record<string, string>> = {
+    name,
+    folders: formatFolders(files),
+    tests: formatList(tests.map((file) => formatLink(file, "projects"))),
+    begun: formatList(begun.map((each) => `\`${each.name}\``)),
+    myLines: countLines(files, "student"),
+    providedLines: countLines(files, "provided"),
+    referenceLines: countLines(files, "reference"),
+  }
+
+  const template = sectionsFor(facts, readText(join(root, templateFolder, "README.md.in")))
+  return template.replace(/\{\{(\w+)\}\}/g, (placeholder, key: string) => values[key] ?? placeholder)
+}
+
+const filesOf = (stage: Stage, files: readonly LinkedFile[]): readonly LinkedFile[] =>
+  files.filter(({ exportedPath }) => exportedPath.startsWith(`${folder("projects", stage)}/`))
+
+/** The rows of the table that lists each folder's files by author. */
+function formatFolders(files: readonly LinkedFile[]): string {
+  const rows = stages.map((stage) => ({
+    path: folder("projects", stage),
+    purpose: purposes[stage.n] ?? stage.title,
+    inFolder: filesOf(stage, files),
+  }))
+  const elsewhere = files.filter((file) => !rows.some(({ inFolder }) => inFolder.includes(file)))
+  rows.push({ path: "projects", purpose: "my other files", inFolder: elsewhere })
+
+  const lines = rows.flatMap(({ path, purpose, inFolder }) => {
+    const linksTo = (author: Author): string => {
+      const links = inFolder.filter((file) => file.author === author).map((file) => formatLink(file, path))
+      return links.toSorted().join(", ")
+    }
+
+    if (inFolder.every(({ author }) => author === "provided")) return []
+    return `| [${path.replace("projects/", "")}](${path}): ${purpose} | ${linksTo("student")} | ${linksTo("reference")} |`
+  })
+  return lines.join("\n")
+}
+
+function formatLink({ exportedPath, author }: LinkedFile, folderPath: string): string {
+  const link = `[${exportedPath.replace(`${folderPath}/`, "")}](${encodeURI(exportedPath)})`
+  const wasProvided = author === "student" && skeletonOf(exportedPath) !== "" && !isWrittenByStudents(exportedPath)
+  return wasProvided ? `changes to ${link}` : link
+}
+
+function countLines(files: readonly LinkedFile[], author: Author): string {
+  const scripts = files.filter((file) => file.author === author && isScript(file.path))
+  return scripts.flatMap(({ text }) => text.trimEnd().split("\n")).length.toLocaleString("en")
+}

@@ -1,0 +1,104 @@
+/** Puts together all files of an exported repository. */
+import { join } from "node:path"
+import * as z from "zod"
+import { readBytes, readText } from "#host/files"
+import { folder, stages, systemStage, type Stage } from "../../course/stages.ts"
+import type { Files } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { formatJson } from "../../lib/text/style.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { isScript, type Linked, type LinkedFile } from "./linker.ts"
+import { formatReadme, type Description } from "./readme.ts"
+
+export const serverOf = (stage: Stage): string => `${folder("projects", stage)}/given/server.ts`
+
+const referenceLabel = "// From the Raft workshop's reference solution, and not by this repository's author.\n\n"
+
+const licenceScope = `This licence covers the parts of this repository that come from the Raft
+workshop: its provided code, its skeletons and its reference solution.
+README.md says which parts those are.
+
+`
+
+const compilerOptions = {
+  target: "es2023",
+  lib: ["es2023"],
+  types: ["node"],
+  module: "preserve",
+  strict: true,
+  allowImportingTsExtensions: true,
+  allowJs: true,
+  noEmit: true,
+  skipLibCheck: true,
+}
+
+export function composeRepository(linked: Linked, description: Description): Files {
+  return new Map([
+    ...linked.files.map((file) => [file.exportedPath, contentsOf(file, description.stage)] as const),
+    ["README.md", formatReadme(linked.files, description)],
+    ["LICENSE", licenceScope + readText(join(root, "LICENSE"))],
+    ["package.json", formatJson(manifestFor(linked, description))],
+    ["tsconfig.json", formatJson({ compilerOptions })],
+    [".gitignore", "node_modules\n/data\n"],
+  ])
+}
+
+function contentsOf({ path, text, author }: LinkedFile, stage: Stage): string | Uint8Array {
+  if (!isScript(path)) return readBytes(path)
+  if (author === "student") return text
+
+  // Our messages must not send anybody to a command or a page that only the workshop has.
+  const standalone = text
+    .replace(serverOf(systemStage), serverOf(stage))
+    .replace(`npx workshop run ${stage.n}`, "npm run server --")
+    .replaceAll("docs/reference/operating.md", "the workshop’s operating.md")
+  return author === "reference" ? referenceLabel + standalone : standalone
+}
+
+const versionsByName = z.record(z.string(), z.string())
+const ourManifest = z.object({
+  engines: versionsByName,
+  dependencies: versionsByName,
+  devDependencies: versionsByName,
+})
+
+const developmentTools = ["@types/node", "typescript", "vitest"]
+
+function manifestFor({ files, packages }: Linked, { name, stage }: Description): object {
+  const { engines, ...ours } = ourManifest.parse(JSON.parse(readText(join(root, "package.json"))))
+  const versions = new Map(Object.entries({ ...ours.dependencies, ...ours.devDependencies }))
+
+  const unknown = packages.find((each) => !versions.has(each))
+  if (unknown !== undefined) {
+    throw new UsageError(`your code imports ${unknown}, which package.json does not list. Run: npm install ${unknown}`)
+  }
+
+  const withVersions = (names: readonly string[]) =>
+    Object.fromEntries(names.toSorted().map((each) => [each, versions.get(each)]))
+  const typePackages = packages.map((each) => `@types/${each}`).filter((each) => versions.has(each))
+
+  const indexOf = (project: Stage): string => `${folder("projects", project)}/index.ts`
+  const importable = stages.filter((project) => files.some(({ exportedPath }) => exportedPath === indexOf(project)))
+
+  return {
+    name:
+      name
+        .toLowerCase()
+        .match(/[a-z\d]+/g)
+        ?.join("-") ?? "raft",
+    private: true,
+    type: "module",
+    engines,
+    scripts: {
+      start: "tsx scripts/start.ts",
+      cli: "tsx scripts/cli.ts",
+      server: `tsx ${serverOf(stage)}`,
+      test: "vitest run",
+      typecheck: "tsc",
+    },
+    imports: Object.fromEntries(importable.map((project) => [`#${project.name}`, `./${indexOf(project)}`])),
+    dependencies: withVersions(["tsx", ...packages.filter((each) => !developmentTools.includes(each))]),
+    devDependencies: withVersions([...developmentTools, ...typePackages]),
+    allowScripts: { esbuild: false }, // it works without its script, about which npm would otherwise warn
+  }
+}

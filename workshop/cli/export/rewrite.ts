@@ -1,0 +1,175 @@
+/**
+ * Writes one file for an export. One of ours keeps only what is needed. One of the student's stays as it is, unless the
+ * loader replaces some of its exports (ADR 9). Each of those becomes an ordinary re-export:
+ *
+ *     export { handleAll } from "./replica.reference.ts"
+ */
+import type { ExportLocation } from "../../test-runner/compile/student-files.ts"
+import { isFromSkeleton, type Source } from "./sources.ts"
+import {
+  formatNameList,
+  namesNeededBy,
+  withoutExports,
+  type Code,
+  type ListedName,
+  type NameList,
+  type ParsedFile,
+  type Statement,
+  type WholeModule,
+} from "./statements.ts"
+
+/** How a file imports something in the exported repository. */
+export interface LinkedName {
+  readonly specifier: string
+  readonly name: string
+}
+
+/** Connects a file to the others. What it uses becomes a part of the export. The name `*` stands for all exports. */
+export interface FileLinks {
+  /** The exports that other files use. */
+  readonly wanted: ReadonlySet<string>
+  /** The reference solution's versions of this file's unfinished exports. */
+  readonly replacements: ReadonlyMap<string, ExportLocation>
+  readonly useImport: (specifier: string, name: string) => Promise<LinkedName>
+  readonly useReplacement: (replacement: ExportLocation) => LinkedName
+  readonly leadsToStudent: (specifier: string, name: string) => Promise<boolean>
+}
+
+/** What stays of a file. */
+interface Selection {
+  readonly keepsExport: (name: string) => boolean
+  readonly keepsCode: (code: Code) => boolean
+  /** Whether the code that stays needs a top-level name. */
+  readonly needs: (name: string) => boolean
+  /** The exports that become re-exports from the reference solution. */
+  readonly replaced: ReadonlyMap<string, ExportLocation>
+}
+
+export async function rewriteFile(file: Source, parsed: ParsedFile, links: FileLinks): Promise<string> {
+  const selection = select(file, parsed.statements, links)
+
+  let body = ""
+  for (const statement of parsed.statements) {
+    const text = await rewriteStatement(statement, selection, links)
+    if (text !== undefined) body += statement.before + text
+    else if (file.author === "student" && !isFromSkeleton(file, statement.before)) body += statement.before.trimEnd()
+  }
+
+  const isFirstRemoved = !body.startsWith(`${parsed.statements[0]?.before}${parsed.statements[0]?.text}`)
+  return parsed.header + (isFirstRemoved ? body.trimStart() : body) + parsed.footer + formatReplaced(selection, links)
+}
+
+function select(file: Source, statements: readonly Statement[], { wanted, replacements }: FileLinks): Selection {
+  const isStudents = file.author === "student"
+  const keepsEverything = isStudents && replacements.size === 0
+  const isWanted = (name: string): boolean => wanted.has(name) || wanted.has("*")
+  const keepsExport = (name: string): boolean => !replacements.has(name) && (isStudents || isWanted(name))
+
+  // Whatever the student has written stays, even a function that is too unfinished to run.
+  const isWork = ({ text }: Code): boolean => isStudents && !isFromSkeleton(file, text)
+  const isRoot = (code: Code): boolean =>
+    keepsEverything || isWork(code) || code.declares.length === 0 || code.exports.some(keepsExport)
+
+  const allCode = statements.filter((statement) => statement.kind === "code")
+  const usedByRoots = allCode.filter(isRoot).flatMap(({ declares, uses }) => [...declares, ...uses])
+  const listed = statements.flatMap((each) => (each.kind === "export list" && !each.specifier ? each.names : []))
+  const exportedByList = listed.filter(({ alias }) => keepsExport(alias)).map(({ name }) => name)
+  const needed = namesNeededBy([...usedByRoots, ...exportedByList], allCode)
+
+  return {
+    keepsExport,
+    keepsCode: (code) => isRoot(code) || code.declares.some((name) => needed.has(name)),
+    needs: (name) => keepsEverything || needed.has(name),
+    replaced: new Map([...replacements].filter(([name]) => isWanted(name))),
+  }
+}
+
+/** Returns the statement's new text, or `undefined` to leave it out. */
+function rewriteStatement(statement: Statement, selection: Selection, links: FileLinks): Promise<string | undefined> {
+  switch (statement.kind) {
+    case "code":
+      return rewriteCode(statement, selection, links)
+    case "import list":
+    case "export list":
+      return rewriteList(statement, selection, links)
+    case "export all":
+    case "whole module":
+      return rewriteWholeModule(statement, selection, links)
+  }
+}
+
+async function rewriteCode(code: Code, selection: Selection, links: FileLinks): Promise<string | undefined> {
+  if (!selection.keepsCode(code)) return undefined
+
+  const replaced = code.exports.filter((name) => selection.replaced.has(name))
+  let text = code.text
+  if (replaced.length > 0) {
+    text = `// Not finished yet, so the end of this file exports the reference's version.\n${withoutExports(code, replaced)}`
+  }
+
+  for (const written of code.imports) {
+    const { specifier } = await links.useImport(written, "*")
+    text = text.replaceAll(written, () => specifier)
+  }
+  return text
+}
+
+async function rewriteList(list: NameList, selection: Selection, links: FileLinks): Promise<string | undefined> {
+  const written = list.specifier
+  const bySpecifier = new Map<string | undefined, readonly ListedName[]>()
+  let isChanged = false
+
+  for (const listed of list.names) {
+    if (!(await keepsName(list, listed, selection, links))) {
+      isChanged = true
+      continue
+    }
+
+    const linked = written === undefined ? undefined : await links.useImport(written, listed.name)
+    const { specifier, name = listed.name } = linked ?? {}
+    bySpecifier.set(specifier, [...(bySpecifier.get(specifier) ?? []), { ...listed, name }])
+    if (specifier !== written || name !== listed.name) isChanged = true
+  }
+
+  if (!isChanged) return list.text
+  if (bySpecifier.size === 0) return undefined
+
+  const keywords = list.text.slice(0, list.text.indexOf("{")).trim()
+  return [...bySpecifier].map(([specifier, names]) => formatNameList(keywords, names, specifier)).join("\n")
+}
+
+async function keepsName(
+  { kind, specifier }: NameList,
+  { name, alias }: ListedName,
+  selection: Selection,
+  links: FileLinks,
+): Promise<boolean> {
+  if (kind === "import list") return selection.needs(alias)
+  if (selection.keepsExport(alias)) return true
+
+  // A project's `index.ts` goes on offering all of the student's work, since that is in the export anyway.
+  return specifier !== undefined && (await links.leadsToStudent(specifier, name))
+}
+
+async function rewriteWholeModule(
+  { kind, text, specifier: written, declares }: WholeModule,
+  selection: Selection,
+  links: FileLinks,
+): Promise<string | undefined> {
+  if (declares.length > 0 && !declares.some(selection.needs)) return undefined
+
+  // Any export that is wanted of this file may come through an `export *`.
+  const names = kind === "export all" && !selection.keepsExport("*") ? [...links.wanted] : ["*"]
+  const [linked] = await Promise.all(names.map((name) => links.useImport(written, name)))
+  return linked && text.replace(written, () => linked.specifier)
+}
+
+function formatReplaced({ replaced }: Selection, links: FileLinks): string {
+  if (replaced.size === 0) return ""
+
+  const lines = [...replaced].map(([alias, replacement]) => {
+    const { specifier, name } = links.useReplacement(replacement)
+    return formatNameList("export", [{ name, alias, isType: false }], specifier)
+  })
+  return `\n// From the Raft workshop's reference solution:\n${lines.join("\n")}\n`
+}
