@@ -13,6 +13,7 @@ export function expectImportsToExist(kitFolder: string): void {
   const packages = Object.keys({ ...dependencies, ...devDependencies })
   const requireInKit = createRequire(join(kitFolder, "package.json"))
   const importedName = /(?:from |import\()"([^"]+)"/g
+  const commentLine = /^ *\/?\*.*/gm
   const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/contract\.ts$/
 
   function canImport(name: string, from: string): boolean {
@@ -23,7 +24,8 @@ export function expectImportsToExist(kitFolder: string): void {
   }
 
   for (const path of typeScriptFilesIn("workshop", kitFolder)) {
-    for (const [, name = ""] of read(kitFolder, path).matchAll(importedName)) {
+    const code = read(kitFolder, path).replace(commentLine, "")
+    for (const [, name = ""] of code.matchAll(importedName)) {
       if (onlyInGeneratedCode.test(name)) continue
       expect(canImport(name, path), `${path} imports ${name}`).toBe(true)
     }

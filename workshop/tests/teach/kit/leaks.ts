@@ -185,6 +185,7 @@ export function addPrivateFiles(instructor: Repository): void {
 
   instructor.solve("04-the-log")
   instructor.write("projects/04-the-log/helper.ts", code)
+  instructor.write("projects/05-log-replication/mine.test.ts", code)
 }
 
 /** Lists the files that have something from `addPrivateFiles`. */

@@ -1,0 +1,127 @@
+import { expect, test } from "vitest"
+import { readSkeletons } from "../../../../course/skeletons.ts"
+import { writeFiles } from "../../../../lib/files.ts"
+import { freePort } from "../../../../lib/ports.ts"
+import { LightClone, Terminal, runToEnd } from "../../../helpers/clone.ts"
+import { Exported } from "../../../helpers/exported.ts"
+import { studentProjectFiles } from "../../../helpers/student-work.ts"
+import { combineStyles } from "../../../test-runner/styles.ts"
+
+const clone = new LightClone()
+const skeletons = readSkeletons()
+const work = [...studentProjectFiles()].filter(([path, text]) => text !== skeletons[path])
+const raftOnly = work.filter(([path]) => /^projects\/0[4-7]/.test(path))
+
+/** A test of an optional function that the student has not written. */
+const testOfFallback = `import { expect, test } from "vitest"
+import { toRequest } from "./machine.ts"
+
+test("a session opens", () => expect(toRequest({ name: "SESSION", args: ["OPEN"] })).toEqual({ type: "open" }))
+`
+
+test("a student's whole work is exported as they wrote it, has correct types, and passes its tests", async () => {
+  writeFiles(clone.path, work)
+  clone.write("projects/10-the-system/machine.test.ts", testOfFallback)
+  const exported = new Exported()
+
+  await clone.expectSuccess(`export ${exported.path}`, "export with --project 11")
+
+  const rewritten = work.filter(([path, text]) => exported.read(path) !== text)
+  expect(rewritten).toEqual(work.filter(([, text]) => text.includes("notImplemented(")))
+
+  expect(exported.read("projects/10-the-system/machine.reference.ts")).toMatch(/^.* reference solution/)
+  expect(exported.read("projects/10-the-system/machine.reference.ts")).not.toContain("export const machine")
+  expect(exported.files()).not.toContain("projects/09-simulation/given/hunt.ts")
+  expect(exported.read("LICENSE")).toContain(clone.read("LICENSE"))
+
+  const readme = exported.read("README.md")
+  expect(readme).toMatch(/\| \[kv\.ts\][^|]* \| [^|]*\[optional\/resp\.ts\]/)
+  const linkedFiles = readme.match(/(?<=\]\()[\w/.-]+\.\w+(?=\))/g) ?? expect.fail()
+  expect(exported.files()).toEqual(expect.arrayContaining(linkedFiles))
+
+  exported.install()
+  await exported.expectSuccess("npm run typecheck")
+  expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +2 passed \(2\)/)
+})
+
+test("after project 7, npm start runs even project 11's servers, as the README says", async () => {
+  writeFiles(clone.path, raftOnly)
+  const exported = new Exported()
+  await clone.expectSuccess(`export ${exported.path} --project 11`, "6 files of yours")
+  expect(exported.read("projects/10-the-system/engine.ts")).toMatch(/^.* reference solution/)
+
+  const clusterFile = "projects/03-planning/given/cluster.json"
+  let addresses = exported.read(clusterFile)
+  for (const [port] of addresses.matchAll(/:\d+"/g)) addresses = addresses.replace(port, `:${await freePort()}"`)
+  writeFiles(exported.path, [[clusterFile, addresses]])
+
+  exported.install()
+  await exported.expectSuccess("npm run typecheck")
+
+  const servers = exported.start("npm start")
+  const terminal = new Terminal(servers)
+  try {
+    await terminal.waitFor(/The servers are listening/)
+    terminal.type("kill n1")
+    await terminal.waitFor(/n1 is down/)
+    terminal.type("start n1")
+    await terminal.waitFor(/n1 is a \w+ in term/)
+
+    // The client gives up after ten seconds, which a busy machine may need for an election.
+    const set = async () => (await runToEnd(exported.start("npm run cli -- SET greeting hello"))).out
+    await expect.poll(set, { timeout: 120_000 }).toMatch(/^OK$/m)
+  } finally {
+    terminal.type("quit")
+  }
+
+  expect(await runToEnd(servers)).toMatchObject({ code: 0 })
+})
+
+test("work that is begun stays in the export, in any style, and the reference runs in its place", async () => {
+  const restyle = combineStyles(
+    "all code moved to other files",
+    "single quotes, semicolons, tabs and Windows line ends",
+  )
+  const path = "projects/10-the-system/machine.ts"
+  const begun = clone.read(path).replace('  return notImplemented("toRequest"', "  const myIdea = command.name\n$&")
+  writeFiles(clone.path, Object.entries(await restyle({ [path]: begun })))
+  clone.write("projects/10-the-system/machine.test.ts", testOfFallback)
+
+  const noted = "projects/01-kv-server/optional/resp.ts"
+  clone.write(noted, clone.read(noted).replace("export class", "// My plan: keep a list of chunks.\n$&"))
+  clone.write("projects/03-planning/PLAN.md", "My answers")
+  const exported = new Exported()
+
+  await clone.expectSuccess(`export ${exported.path}`, "runs in place of your `toRequest`")
+
+  expect(exported.read("projects/10-the-system/my-machine.ts")).toContain("const myIdea")
+  expect(exported.read(noted)).toContain("// My plan")
+  expect(exported.read("projects/03-planning/PLAN.md")).toBe("My answers")
+  expect(exported.read("README.md")).toContain("I have begun `toRequest`")
+
+  exported.install()
+  await exported.expectSuccess("npm run typecheck")
+  await exported.expectSuccess("npm test -- projects")
+})
+
+test.each([
+  ['import "../../workshop/lib/root.ts"', "which is not a file in projects/"],
+  ['import "left-pad"', "npm install left-pad"],
+  ["function broken(", "projects/04-the-log/helper.ts:1"],
+])("nothing is written if a file has %s", async (code, message) => {
+  clone.write("projects/04-the-log/helper.ts", code)
+  const exported = new Exported()
+
+  await clone.expectUsageError(`export ${exported.path}`, message)
+  expect(exported.files()).toEqual([])
+})
+
+test("nothing is written without work, or into a folder that has files", async () => {
+  const exported = new Exported()
+  await clone.expectFailure(`export ${exported.path}`, "nothing of yours to export")
+
+  writeFiles(clone.path, raftOnly)
+  writeFiles(exported.path, [[".hidden", "mine"]])
+  await clone.expectUsageError(`export ${exported.path}`, "is not empty")
+  expect(exported.files()).toEqual([".hidden"])
+})
