@@ -126,7 +126,7 @@ export class Imports {
   }
 
   /**
-   * Follows an imported name through all facades, to the file that a bundle would take it from. That file need not exist.
+   * Follows an imported name through all facades, to the file that a bundle would take it from.
    * @param specifier  a relative path, or `#NN-name`
    * @param name  `*` leads to the file from which the names come that no facade redirects
    */

@@ -1,5 +1,5 @@
 /** The commands that run a project, so that one can watch it. */
-import { Option, type Command } from "commander"
+import type { Command } from "commander"
 import {
   lazyAction,
   integer,

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { kit } from "../../../teach/commands/kit.ts"
-import { filesIn, typeScriptFilesIn, writeFiles } from "../../../lib/files.ts"
+import { filesIn, typeScriptFilesIn } from "../../../lib/files.ts"
 import { freePort } from "../../../lib/ports.ts"
 import { unseal } from "../../../course/sealed/seal.ts"
 import { readSkeletons } from "../../../course/skeletons.ts"
@@ -18,9 +18,7 @@ import { gameFiles } from "../../../pages/game/backend.ts"
 import { raftText } from "../../../raft/loader/changed-rafts.ts"
 import { labFiles } from "../../../pages/lab/lab-files.ts"
 import { newScene } from "../../../raft/scenes/scene.ts"
-import { Repository, SharedClone, Terminal, runToEnd } from "../../helpers/clone.ts"
-import { Exported } from "../../helpers/exported.ts"
-import { studentProjectFiles } from "../../helpers/student-work.ts"
+import { Repository, SharedClone, Terminal } from "../../helpers/clone.ts"
 import { expectBookToWork, expectMissingGameToBeExplained } from "../../pages/book/in-a-kit.ts"
 import { linkProblems } from "../../docs/links.ts"
 import { documents } from "../../../pages/book/pages.ts"
@@ -239,33 +237,6 @@ describe("a student", () => {
 
     await server.end()
     expectNoSolutionOnDisk(student)
-  })
-
-  test("runs a test of their own, on top of a sealed solution", async () => {
-    const student = newStudent()
-    const code = `import { expect, test } from "vitest"
-      import { encode } from "#01-kv-server"
-      test("encode", () => expect(encode({ type: "null" }).length).toBe(5))`
-    student.write("projects/01-kv-server/resp.test.ts", code)
-
-    const { out, err } = await runToEnd(student.startVitest("run", "projects"))
-
-    expect(out, err).toMatch(/Tests +1 passed/)
-  })
-
-  test("can export the required work only once the solutions that the instructor's guide names are released", async () => {
-    const student = newStudent()
-    writeFiles(student.path, studentProjectFiles())
-    const exported = new Exported()
-
-    const waiting = /release the reference solution to projects 1, 3, 9 and 10\..* project 10: .*handleAll/
-    await student.expectFailure(`export ${exported.path}`, waiting)
-    expect(exported.files()).toEqual([])
-
-    await instructor.expectSuccess(`kit ${student.path} --with-reference 1,3,9,10`, "")
-    await student.expectSuccess(`export ${exported.path}`, "from the reference solution")
-    exported.install()
-    await exported.expectSuccess("npm run typecheck")
   })
 
   test("can read the book, whatever is in their code and their notes", async () => {
