@@ -1,5 +1,5 @@
 /** Fills in the README of an exported repository, which says who wrote which part. */
-import { join } from "node:path"
+import { join, posix } from "node:path"
 import { readText } from "#host/files"
 import { isStudentTest } from "../../course/project-files.ts"
 import { isWrittenByStudents, skeletonOf } from "../../course/skeletons.ts"
@@ -32,7 +32,7 @@ const purposes: Readonly<Record<Stage["n"], string>> = {
   8: "safety invariants and a fuzzer, which the servers don't use",
   9: "parts of a deterministic simulator, which the servers don't use",
   10: "the server, its storage, sessions and the client",
-  11: "extensions of Raft",
+  11: "the extensions that a Raft needs in production",
 }
 
 export function formatReadme(files: readonly LinkedFile[], { name, stage, begun }: Description): string {
@@ -72,19 +72,24 @@ function formatFolders(files: readonly LinkedFile[]): string {
   rows.push({ path: "projects", purpose: "my other files", inFolder: elsewhere })
 
   const lines = rows.flatMap(({ path, purpose, inFolder }) => {
-    const linksTo = (author: Author): string => {
-      const links = inFolder.filter((file) => file.author === author).map((file) => formatLink(file, path))
-      return links.toSorted().join(", ")
-    }
+    const by = (author: Author) => inFolder.filter((file) => file.author === author)
+    const mine = by("student").map((file) => formatLink(file, path))
+    const borrowed = by("reference").map(({ exportedPath }) => posix.relative(path, exportedPath))
 
-    if (inFolder.every(({ author }) => author === "provided")) return []
-    return `| [${path.replace("projects/", "")}](${path}): ${purpose} | ${linksTo("student")} | ${linksTo("reference")} |`
+    if (mine.length === 0 && borrowed.length === 0) return []
+
+    const cells = [
+      `**${posix.basename(path)}**: ${purpose}`,
+      mine.toSorted().join(", "),
+      borrowed.toSorted().join(", "),
+    ]
+    return `| ${cells.join(" | ")} |`
   })
   return lines.join("\n")
 }
 
 function formatLink({ exportedPath, author }: LinkedFile, folderPath: string): string {
-  const link = `[${exportedPath.replace(`${folderPath}/`, "")}](${encodeURI(exportedPath)})`
+  const link = `[${posix.relative(folderPath, exportedPath)}](${encodeURI(exportedPath)})`
   const wasProvided = author === "student" && skeletonOf(exportedPath) !== "" && !isWrittenByStudents(exportedPath)
   return wasProvided ? `changes to ${link}` : link
 }

@@ -47,12 +47,23 @@ function contentsOf({ path, text, author }: LinkedFile, stage: Stage): string | 
   if (!isScript(path)) return readBytes(path)
   if (author === "student") return text
 
-  // Our messages must not send anybody to a command or a page that only the workshop has.
-  const standalone = text
-    .replace(serverOf(systemStage), serverOf(stage))
+  // The template starts project 10's server.
+  const withServer = text.replace(serverOf(systemStage), serverOf(stage))
+  const label = author === "reference" ? referenceLabel : ""
+  return label + withoutWorkshop(withServer, stage)
+}
+
+/** Changes the messages and comments in one of our files that make sense only in the workshop. */
+function withoutWorkshop(text: string, stage: Stage): string {
+  const sectionOfGuide = /"[\w ]+" in docs\/reference\/operating\.md/g
+  // These lead a student through the whole file, of which an export has only parts.
+  const sectionHeading = /^\/\/ ---- .* ----\s+/gm
+
+  return text
     .replace(`npx workshop run ${stage.n}`, "npm run server --")
-    .replaceAll("docs/reference/operating.md", "the workshop’s operating.md")
-  return author === "reference" ? referenceLabel + standalone : standalone
+    .replace(sectionOfGuide, '"Limits" in README.md')
+    .replaceAll("docs/reference/operating.md", "the operating guide of the Raft workshop")
+    .replace(sectionHeading, "")
 }
 
 const versionsByName = z.record(z.string(), z.string())

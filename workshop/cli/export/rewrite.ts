@@ -5,7 +5,7 @@
  *     export { handleAll } from "./replica.reference.ts"
  */
 import type { ExportLocation } from "../../test-runner/compile/student-files.ts"
-import { isFromSkeleton, type Source } from "./sources.ts"
+import { besideSuffix, isFromSkeleton, type Source } from "./sources.ts"
 import {
   formatNameList,
   namesNeededBy,
@@ -55,8 +55,9 @@ export async function rewriteFile(file: Source, parsed: ParsedFile, links: FileL
     else if (file.author === "student" && !isFromSkeleton(file, statement.before)) body += statement.before.trimEnd()
   }
 
-  const isFirstRemoved = !body.startsWith(`${parsed.statements[0]?.before}${parsed.statements[0]?.text}`)
-  return parsed.header + (isFirstRemoved ? body.trimStart() : body) + parsed.footer + formatReplaced(selection, links)
+  // The comment at the top describes the whole file, most of which the student has written themselves.
+  const header = file.exportedPath.endsWith(besideSuffix) ? "" : parsed.header
+  return header + body.trimStart() + parsed.footer + formatReplaced(selection, links)
 }
 
 function select(file: Source, statements: readonly Statement[], { wanted, replacements }: FileLinks): Selection {
@@ -76,10 +77,13 @@ function select(file: Source, statements: readonly Statement[], { wanted, replac
   const exportedByList = listed.filter(({ alias }) => keepsExport(alias)).map(({ name }) => name)
   const needed = namesNeededBy([...usedByRoots, ...exportedByList], allCode)
 
+  // Students rarely delete the skeleton's import of `notImplemented`, which would make finished work look unfinished.
+  const keepsUnused = (name: string): boolean => keepsEverything && name !== "notImplemented"
+
   return {
     keepsExport,
     keepsCode: (code) => isRoot(code) || code.declares.some((name) => needed.has(name)),
-    needs: (name) => keepsEverything || needed.has(name),
+    needs: (name) => needed.has(name) || keepsUnused(name),
     replaced: new Map([...replacements].filter(([name]) => isWanted(name))),
   }
 }

@@ -45,7 +45,7 @@ export interface WholeModule extends StatementText {
 }
 
 export interface ParsedFile {
-  /** The comments at the top, if they are about the whole file. */
+  /** The comments at the top, if they are about the whole file, and the white space after them. */
   readonly header: string
   readonly statements: readonly Statement[]
   /** The comments and the white space after the last statement. */
@@ -74,8 +74,8 @@ function headerOf({ text, statements: [first] }: ts.SourceFile): string {
   const comments = text.slice(0, first?.getStart())
   if (!first || ts.isImportDeclaration(first)) return comments
 
-  const upToLastEmptyLine = /^[^]*\n\r?\n/
-  return upToLastEmptyLine.exec(comments)?.[0] ?? ""
+  const upToLastParagraph = /^([^]*\n\r?\n)?\s*/
+  return upToLastParagraph.exec(comments)?.[0] ?? ""
 }
 
 function parseLink(node: ts.ImportDeclaration | ts.ExportDeclaration, own: StatementText): NameList | WholeModule {

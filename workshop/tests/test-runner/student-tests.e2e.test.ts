@@ -4,17 +4,12 @@ import { findUnrecorded } from "../../course/skeletons.ts"
 import { kvServerStage } from "../../course/stages.ts"
 import { readSubmission } from "../../teach/grade/collect/read-submission.ts"
 import { LightClone, Terminal, runToEnd } from "../helpers/clone.ts"
+import { codeOnPage } from "../helpers/code-on-page.ts"
 
 const clone = new LightClone("my raft") // Vite cannot load files below a folder with # in its name
 
 const kvTest = "projects/01-kv-server/kv.test.ts"
 const withVitest = (code: string): string => `import { expect, test, vi } from "vitest"\n${code}\n`
-
-/** The first block of code after a heading. */
-function codeOnPage(page: string, heading: string): string {
-  const [, section = ""] = clone.read(page).split(`# ${heading}\n`)
-  return /```ts\n([^]*?)```/.exec(section)?.[1] ?? expect.fail(`${page} has no code under "${heading}"`)
-}
 
 test("the tests on the pages pass, a wrong one fails in its line, and a mock is an error", async () => {
   clone.solve("01-kv-server")

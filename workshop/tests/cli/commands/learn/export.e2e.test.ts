@@ -3,6 +3,7 @@ import { readSkeletons } from "../../../../course/skeletons.ts"
 import { writeFiles } from "../../../../lib/files.ts"
 import { freePort } from "../../../../lib/ports.ts"
 import { LightClone, Terminal, runToEnd } from "../../../helpers/clone.ts"
+import { codeOnPage } from "../../../helpers/code-on-page.ts"
 import { Exported } from "../../../helpers/exported.ts"
 import { studentProjectFiles } from "../../../helpers/student-work.ts"
 import { combineStyles } from "../../../test-runner/styles.ts"
@@ -22,11 +23,13 @@ test("a session opens", () => expect(toRequest({ name: "SESSION", args: ["OPEN"]
 test("a student's whole work is exported as they wrote it, has correct types, and passes its tests", async () => {
   writeFiles(clone.path, work)
   clone.write("projects/10-the-system/machine.test.ts", testOfFallback)
+  clone.write("projects/08-testing/fuzz.test.ts", codeOnPage("docs/learn/export.md", "Show that it is correct"))
   const exported = new Exported()
 
   await clone.expectSuccess(`export ${exported.path}`, "export with --project 11")
 
-  const rewritten = work.filter(([path, text]) => exported.read(path) !== text)
+  const stubImport = /^import \{ notImplemented .*\n/m
+  const rewritten = work.filter(([path, text]) => exported.read(path) !== text.replace(stubImport, ""))
   expect(rewritten).toEqual(work.filter(([, text]) => text.includes("notImplemented(")))
 
   expect(exported.read("projects/10-the-system/machine.reference.ts")).toMatch(/^.* reference solution/)
@@ -35,13 +38,13 @@ test("a student's whole work is exported as they wrote it, has correct types, an
   expect(exported.read("LICENSE")).toContain(clone.read("LICENSE"))
 
   const readme = exported.read("README.md")
-  expect(readme).toMatch(/\| \[kv\.ts\][^|]* \| [^|]*\[optional\/resp\.ts\]/)
+  expect(readme).toMatch(/\| \[kv\.ts\][^|]* \| [^|]*optional\/resp\.ts/)
   const linkedFiles = readme.match(/(?<=\]\()[\w/.-]+\.\w+(?=\))/g) ?? expect.fail()
   expect(exported.files()).toEqual(expect.arrayContaining(linkedFiles))
 
   exported.install()
   await exported.expectSuccess("npm run typecheck")
-  expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +2 passed \(2\)/)
+  expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +3 passed \(3\)/)
 })
 
 test("after project 7, npm start runs even project 11's servers, as the README says", async () => {
