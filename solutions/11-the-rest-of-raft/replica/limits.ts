@@ -31,8 +31,9 @@ export function limited({ maxState, maxKeys }: Limits): StateMachine<MachineStat
       const size = sizeOf(done.state.store)
       if (size <= maxState || size <= sizeOf(state.store)) return done
 
-      // The command has made the store too large, so it is undone.
-      return { state: { ...withReply(done.state, request, tooLarge), store: state.store }, result: tooLarge }
+      // The command has made the store too large, so it is undone, along with its changes to any other data.
+      const { applied, sessions } = withReply(done.state, request, tooLarge)
+      return { state: { ...state, applied, sessions }, result: tooLarge }
     },
   }
 }
