@@ -3,39 +3,20 @@
  * The work was written from the pages alone, so a failure here means that a test needs something that the pages do not
  * teach, or that work for release 6.0.0 no longer runs.
  */
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
 import { exerciseTestedBy } from "../../course/exercises.ts"
 import { groupOf, isOptional } from "../../course/required.ts"
-import { readSkeletons } from "../../course/skeletons.ts"
 import { readSpec } from "../../course/spec.ts"
 import { simulationStage, stages, type Stage } from "../../course/stages.ts"
-import { filesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
 import { codeSourceFor, subjectFromFiles } from "../../test-runner/compile/code-source.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import type { TestInfo } from "../../test-runner/suite/protocol.ts"
-
-/** Its files end in `.txt`, so that our compiler, linter and formatter leave them as the student wrote them. */
-const workFolder = "tests/verification/student-work"
+import { studentProjectFiles } from "../helpers/student-work.ts"
 
 const writtenChapters = ["11a", "11b", "11f", "11g"]
 
 const runner = new SuiteRunner()
 afterAll(() => runner.close())
-
-/** The skeletons, with the student's files in place of some. */
-function projectFiles(): ReadonlyMap<string, string> {
-  const files = new Map(Object.entries(readSkeletons()))
-
-  for (const path of filesIn(workFolder)) {
-    const inProjects = path.replace(workFolder, "projects").replace(/\.txt$/, "")
-    files.set(inProjects, readFileSync(join(root, path), "utf8"))
-  }
-
-  return files
-}
 
 /** The student has done the required work, the exercises, and some of the chapters. */
 function isWritten(stage: Stage, info: TestInfo): boolean {
@@ -64,11 +45,11 @@ async function expectToPass(
 }
 
 test.each(stages)("the student's project $n passes on their own earlier projects", async (stage) => {
-  await expectToPass(stage, projectFiles(), (info) => isWritten(stage, info))
+  await expectToPass(stage, studentProjectFiles(), (info) => isWritten(stage, info))
 })
 
 test("invariants that follow project 8's rules literally are fast enough for whole simulations", async () => {
-  const files = new Map(projectFiles())
+  const files = new Map(studentProjectFiles())
   files.set(
     "projects/08-testing/properties.ts",
     files.get("projects/08-testing/properties-literal.ts") ?? expect.fail(),
