@@ -4,26 +4,15 @@ import { documents } from "../../pages/book/pages.ts"
 import { routes } from "../../course/routes.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { Clone, SharedClone } from "../helpers/clone.ts"
-import { examplesIn, runExample, type Example } from "./examples.ts"
-import { matchesOutput, updateOutput, rewriteExample } from "./rewrite.ts"
+import { examplesIn, runExample } from "./examples.ts"
+import { expectAsShown, matchesOutput, updateOutput } from "./rewrite.ts"
 import { writeUpToExperiment, writeWithBug } from "./students.ts"
 import { weeklyIf } from "../helpers/weekly.ts"
 
 const clone = new SharedClone()
-const examples = documents(clone.path).flatMap(examplesIn)
-
-async function expectAsShown(example: Example, running: ReturnType<typeof runExample>): Promise<void> {
-  const { shown } = example
-  const { code, printed } = await running
-
-  expect(code, printed).toBe(example.code)
-
-  if (shown === "" || matchesOutput(shown, printed)) return
-  if (process.env.npm_lifecycle_event === "examples") return rewriteExample(example, printed)
-
-  const advice = "To update it: npm run examples"
-  expect.fail(`The page shows:${shown}\n\nIt should show:\n${updateOutput(shown, printed)}\n\n${advice}`)
-}
+const examples = documents(clone.path)
+  .flatMap(examplesIn)
+  .filter(({ isInOrder }) => !isInOrder)
 
 describe.concurrent("in a fresh clone", () => {
   // Several documents may show the same command.

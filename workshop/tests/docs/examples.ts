@@ -21,15 +21,17 @@ export interface Example {
    * The student has followed a page up to this entry of `tests/verification/experiments.diff`, such as `7/first-come`.
    */
   readonly experiment: string | undefined
+  /** The student has written the code above it on its page, so a test that follows the whole page runs it. */
+  readonly isInOrder: boolean
 }
 
 const runMarker =
-  /^run(?:(?<onReference> on reference)| with (?<bug>[\w-]+)| after (?<experiment>\d+\/[\w-]+))?(?<fails>, exit code 1)?$/
+  /^run(?:(?<onReference> on reference)|(?<inOrder> in order)| with (?<bug>[\w-]+)| after (?<experiment>\d+\/[\w-]+))?(?<fails>, exit code 1)?$/
 
 /**
  * Returns the blocks marked `<!-- run -->`, `<!-- run on reference -->` (with the reference solutions in place of the
- * skeletons), `<!-- run with BUG -->` or `<!-- run after EXPERIMENT -->`. For a command that finds a problem, each ends
- * in `, exit code 1`.
+ * skeletons), `<!-- run with BUG -->`, `<!-- run after EXPERIMENT -->` or `<!-- run in order -->`. For a command that
+ * finds a problem, each ends in `, exit code 1`.
  */
 export function examplesIn({ path, fences }: Document): readonly Example[] {
   const marked = fences.filter(({ comment }) => comment?.startsWith("run"))
@@ -51,6 +53,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
       code: marker.fails ? 1 : 0,
       bug: marker.bug,
       experiment: marker.experiment,
+      isInOrder: marker.inOrder !== undefined,
     }
   })
 }
@@ -64,6 +67,8 @@ const programs: Readonly<Record<string, string>> = {
   workshop: "workshop/bin/workshop.js",
   quint: "node_modules/@informalsystems/quint/dist/src/cli.js",
   tsx: "node_modules/tsx/dist/cli.mjs",
+  tsc: "node_modules/typescript-7/bin/tsc",
+  vitest: "node_modules/vitest/vitest.mjs",
 }
 
 /**

@@ -1,9 +1,10 @@
-/** `npm run examples` brings the output in the documents up to date. */
+/** Compares output with what the documents show. `npm run examples` brings them up to date. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { expect } from "vitest"
 import { parseDocument, type Document } from "../../pages/book/markdown.ts"
 import { root } from "../../lib/root.ts"
-import { normalizeOutput, patternOf, type Example } from "./examples.ts"
+import { normalizeOutput, patternOf, type Example, type runExample } from "./examples.ts"
 
 export const matchesOutput = (shown: string, printed: string): boolean =>
   patternOf(shown).test(normalizeOutput(printed))
@@ -62,7 +63,7 @@ function outputIn(fence: Fence): string {
 }
 
 /** Replaces an example's output in its document. */
-export function rewriteExample({ location, shown }: Example, printed: string): void {
+function rewriteExample({ location, shown }: Example, printed: string): void {
   const [path = "", oldLine] = location.split(":")
   const file = join(root, path)
   const text = readFileSync(file, "utf8")
@@ -79,4 +80,18 @@ export function rewriteExample({ location, shown }: Example, printed: string): v
 
   lines.splice(fence.line + 1, fence.lines.length - 1, output)
   writeFileSync(file, lines.join("\n"))
+}
+
+/** Checks a command's exit code and output. Under `npm run examples`, stale output is rewritten instead. */
+export async function expectAsShown(example: Example, running: ReturnType<typeof runExample>): Promise<void> {
+  const { shown } = example
+  const { code, printed } = await running
+
+  expect(code, printed).toBe(example.code)
+
+  if (shown === "" || matchesOutput(shown, printed)) return
+  if (process.env.npm_lifecycle_event === "examples") return rewriteExample(example, printed)
+
+  const advice = "To update it: npm run examples"
+  expect.fail(`The page shows:${shown}\n\nIt should show:\n${updateOutput(shown, printed)}\n\n${advice}`)
 }
