@@ -3,7 +3,7 @@ import type { RespValue } from "../contract.ts"
 
 /** Converts between the text that the user types and the bytes that the protocol carries. */
 export const toBytes = (text: string): string => Buffer.from(text, "utf8").toString("latin1")
-const toText = (bytes: string): string => Buffer.from(bytes, "latin1").toString("utf8")
+export const toText = (bytes: string): string => Buffer.from(bytes, "latin1").toString("utf8")
 
 export function formatReply(reply: RespValue, indent = ""): string {
   switch (reply.type) {

@@ -9,7 +9,17 @@ if (words.length === 0) {
   process.exit(2)
 }
 
-const client = connectCluster({ addresses: new LocalCluster().addresses })
+const cluster = new LocalCluster()
+
+// A server answers these commands itself, so they cannot be sent in a session, which goes through the log.
+if (words[0]?.toUpperCase() === "RAFT") {
+  const leader = await cluster.leader()
+  const answer = leader && (await cluster.console(leader, words.slice(1)))
+  console.log(answer ?? "There is no leader at the moment.")
+  process.exit(answer === undefined ? 1 : 0)
+}
+
+const client = connectCluster({ addresses: cluster.addresses })
 
 try {
   const reply = await client.command(...words.map(toBytes))

@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { createInterface } from "node:readline"
 import * as z from "zod"
+import { toBytes, toText } from "../../../../../projects/01-kv-server/given/format-reply.ts"
 import type { Address } from "../../../../../projects/10-the-system/contract.ts"
 
 const root = join(import.meta.dirname, "..")
@@ -88,15 +89,20 @@ export class LocalCluster {
     await Promise.all(this.ids.map((id) => this.kill(id)))
   }
 
-  /** Returns `undefined` if the server cannot be reached. */
-  async status(id: ServerId): Promise<Status | undefined> {
+  /** Sends a command to one server's console. Returns `undefined` if that server cannot be reached. */
+  async console(id: ServerId, words: readonly string[]): Promise<string | undefined> {
     const address = this.#cluster[id]?.client
     const client = address && (await connect(address).catch(() => undefined))
     if (!client) return undefined
 
-    const reply = await client.command("RAFT", "status").catch(() => undefined)
+    const reply = await client.command("RAFT", ...words.map(toBytes)).catch(() => undefined)
     await client.close()
-    return reply?.type === "bulk" ? statusSchema.parse(JSON.parse(reply.value)) : undefined
+    return reply?.type === "bulk" ? toText(reply.value) : undefined
+  }
+
+  async status(id: ServerId): Promise<Status | undefined> {
+    const json = await this.console(id, ["status"])
+    return json === undefined ? undefined : statusSchema.parse(JSON.parse(json))
   }
 
   /** The leader with the highest term, or `undefined` if no server is a leader at the moment. */

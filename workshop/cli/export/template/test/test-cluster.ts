@@ -37,9 +37,11 @@ export function clientOf({ addresses }: LocalCluster): ClusterClient {
   return client
 }
 
-/** Waits until there is a leader, and kills it. */
-export async function killLeader(cluster: LocalCluster): Promise<void> {
-  await cluster.kill(await vi.waitUntil(() => cluster.leader(), { timeout }))
+/** Waits until there is a leader, and kills it. Returns its id, with which `cluster.start` brings it back. */
+export async function killLeader(cluster: LocalCluster): Promise<string> {
+  const leader = await vi.waitUntil(() => cluster.leader(), { timeout })
+  await cluster.kill(leader)
+  return leader
 }
 
 /** The system uses higher ports for outgoing connections, so it could take one of those while a server is down. */

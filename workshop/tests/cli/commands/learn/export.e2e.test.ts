@@ -50,7 +50,7 @@ test("a student's whole work is exported as they wrote it, has correct types, an
 test("after project 7, npm start runs even project 11's servers, as the README says", async () => {
   writeFiles(clone.path, raftOnly)
   const exported = new Exported()
-  await clone.expectSuccess(`export ${exported.path} --project 11`, "6 files of yours")
+  await clone.expectSuccess(`export ${exported.path} --project 11`, /6 files of yours.* 4, 5, 6 and 7 has not passed/)
   expect(exported.read("projects/10-the-system/engine.ts")).toMatch(/^.* reference solution/)
 
   const clusterFile = "projects/03-planning/given/cluster.json"
@@ -71,8 +71,12 @@ test("after project 7, npm start runs even project 11's servers, as the README s
     await terminal.waitFor(/n1 is a \w+ in term/)
 
     // The client gives up after ten seconds, which a busy machine may need for an election.
-    const set = async () => (await runToEnd(exported.start("npm run cli -- SET greeting hello"))).out
-    await expect.poll(set, { timeout: 120_000 }).toMatch(/^OK$/m)
+    const expectReply = (command: string, reply: RegExp) => {
+      const send = async () => (await runToEnd(exported.start(`npm run cli -- ${command}`))).out
+      return expect.poll(send, { timeout: 120_000 }).toMatch(reply)
+    }
+    await expectReply("SET greeting hello", /^OK$/m)
+    await expectReply("RAFT help", /members/)
   } finally {
     terminal.type("quit")
   }
