@@ -126,8 +126,9 @@ function suggestReference(): void {
 
   const command = ["npx workshop run", Number(project), ...words].join(" ")
   console.error(`To use the reference solution, if your copy has it: ${command}`)
-  if (program.endsWith("server.ts"))
+  if (program.endsWith("server.ts")) {
     console.error("For a server that runs without the workshop: npx workshop export DIR")
+  }
 }
 
 function messageOf(error: unknown): string {
