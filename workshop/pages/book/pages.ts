@@ -17,7 +17,9 @@ export const editorGuide = "docs/learn/browser.md"
 
 /** Returns the repository's Markdown documents. */
 export function documents(base = root): readonly Document[] {
-  return [...readdirSync(base).toSorted(), ...filesIn("docs", base), ...filesIn("projects", base)]
+  const inFolders = ["docs", "projects", "solutions"].flatMap((folder) => filesIn(folder, base))
+
+  return [...readdirSync(base).toSorted(), ...inFolders]
     .filter((path) => path.endsWith(".md") && !path.startsWith(sourceFolder))
     .map((path) => parseDocument(path, readFileSync(join(base, path), "utf8")))
 }

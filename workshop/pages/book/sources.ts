@@ -5,7 +5,8 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { join, posix } from "node:path"
 import { isWrittenByStudents, readSkeletons } from "../../course/skeletons.ts"
-import type { Files } from "../../lib/files.ts"
+import { reviewsFolder } from "../../course/reviews.ts"
+import { filesIn, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { parseDocument } from "./markdown.ts"
 import { sourcePage, targetOf } from "./pages.ts"
@@ -17,7 +18,7 @@ import { formatFilePage, formatFolderPage, formatImagePage } from "./source-page
  */
 const publicPath = /^(docs|projects|workshop|tests|solutions)(\/|$)|^([\w-]+\.md|LICENSE)$/
 
-const documentPath = /^((docs|projects)\/.*|[^/]+)\.md$/
+const documentPath = /^((docs|projects|solutions)\/.*|[^/]+)\.md$/
 const imagePath = /\.(svg|png|jpe?g|gif)$/
 
 /**
@@ -42,8 +43,11 @@ export function bookSources(base = root): Files {
     return readFileSync(join(base, path), "utf8")
   }
 
+  // A kit's pages were written before its reviews were released, so they do not link to them.
+  const reviews = filesIn(reviewsFolder, base)
+
   const sources: Files = new Map()
-  const linked = new Set([...startPages, ...projectPages])
+  const linked = new Set([...startPages, ...projectPages, ...reviews])
 
   function addImage(path: string): void {
     if (imagePath.test(path) && isPublic(path, base)) sources.set(path, readFileSync(join(base, path)))

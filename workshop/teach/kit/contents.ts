@@ -9,6 +9,7 @@ import { referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { sectionsFor } from "../../lib/text/template.ts"
+import { reviewOf } from "../../course/reviews.ts"
 import { routeFile } from "../../course/routes.ts"
 import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
@@ -66,12 +67,15 @@ const templated = ["README.md", "vitest.config.ts", ...assistantFiles]
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
+function copiedPaths(): readonly string[] {
+  const paths = copied.flatMap((path) => (path.endsWith("/") ? filesIn(path) : [path]))
+  return paths.filter((path) => !notCopied.includes(path))
+}
+
 /** All files that are not sealed. `sealed` determines which parts of the templates are included. */
 export function plainFiles(sealed: SealedParts): Files {
   const files: Files = new Map(Object.entries(readSkeletons()))
-  const copiedPaths = copied.flatMap((path) => (path.endsWith("/") ? filesIn(path) : [path]))
-  for (const path of copiedPaths) files.set(path, read(path))
-  for (const path of notCopied) files.delete(path)
+  for (const path of copiedPaths()) files.set(path, read(path))
 
   files.set(routeFile.path, routeFile.shipped)
   // Git must not change line endings in sealed files.
@@ -82,8 +86,9 @@ export function plainFiles(sealed: SealedParts): Files {
   for (const path of templated) files.set(path, renderTemplate(path, facts))
   files.set("docs/README.md", renderTemplate("docs.md", facts))
 
+  const inKit = [...files.keys()]
   for (const [path, text] of files) {
-    if (path.startsWith("docs/") && path.endsWith(".md")) files.set(path, withoutDeadLinks(path, String(text), files))
+    if (path.startsWith("docs/") && path.endsWith(".md")) files.set(path, withoutDeadLinks(path, String(text), inKit))
   }
 
   return files
@@ -100,12 +105,12 @@ function renderTemplate(path: string, facts: readonly string[]): string {
 }
 
 /** Turns links into plain text if their target is not in the kit. */
-function withoutDeadLinks(path: string, text: string, files: Files): string {
+function withoutDeadLinks(path: string, text: string, inKit: readonly string[]): string {
   return replaceLinks(text, (link) => {
     if (link.isPicture || !isRelative(link)) return link.source
 
     const targetPath = posix.join(posix.dirname(path), link.target).replace(/\/$/, "")
-    const isInKit = [...files.keys()].some((file) => file === targetPath || file.startsWith(`${targetPath}/`))
+    const isInKit = inKit.some((file) => file === targetPath || file.startsWith(`${targetPath}/`))
     return isInKit ? link.source : link.label
   })
 }
@@ -122,13 +127,24 @@ export function commandFiles(): Files {
   return files.set("workshop/bin/main.ts", read(entryPoint))
 }
 
-/** The reference solution to a project, in every language that has one, and the tools that build on it. */
+/** The reference solution to a project, in every language that has one, its review, and the tools that build on it. */
 export function referencePaths(stage: Stage): readonly string[] {
   const inOtherLanguages = languages.flatMap((language) => solutionIn(language, stage) ?? [])
-  return [...referenceFolders(stage).flatMap((path) => filesIn(path)), ...inOtherLanguages]
+  const code = [...referenceFolders(stage).flatMap((path) => filesIn(path)), ...inOtherLanguages]
+
+  const review = reviewOf(stage)
+  return review === undefined ? code : [...code, review]
 }
 
-export const referenceFiles = (stage: Stage): Files => readFiles(referencePaths(stage))
+/** The files that a kit gets when a project's solution is released. */
+export function referenceFiles(stage: Stage): Files {
+  const files: Files = readFiles(referencePaths(stage))
+  const review = reviewOf(stage)
+  if (review === undefined) return files
+
+  const inKit = [...Object.keys(readSkeletons()), ...copiedPaths(), ...files.keys()]
+  return files.set(review, withoutDeadLinks(review, read(review), inKit))
+}
 
 /** The packages that a kit's folders and sealed suites need, and the tools that a student runs through npm. */
 const keptPackages = [
