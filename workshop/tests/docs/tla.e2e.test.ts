@@ -2,7 +2,6 @@
  * Tests the TLA+ and Quint specifications in `docs/tla`. `examples.e2e.test.ts` also compares the reference crossing
  * with its specification, as shown on the TLA+ page.
  */
-import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
@@ -10,27 +9,28 @@ import type { CrossingEvent } from "../../../projects/02-traffic-light/contract.
 import { initial, lights, step, type CrossingState } from "../../../solutions/02-traffic-light/crossing.ts"
 import { root } from "../../lib/root.ts"
 import { findDifference } from "../../../docs/tla/find-difference.ts"
+import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { makeFolder } from "../helpers/folder.ts"
+import { runExample } from "./examples.ts"
 
 const read = (file: string): string => readFileSync(join(root, "docs/tla", file), "utf8")
 
-test("the first change made to the traffic light on day 3 violates Safe", () => {
-  const turnsRed = '.set(Moving, "red")'
-  const changed = read("TrafficLight.qnt").split(turnsRed)
-  expect(changed).toHaveLength(2)
-  const folder = makeFolder({ "TrafficLight.qnt": changed.join("") })
+const page = read("README.md")
 
-  const options = ["--backend=typescript", "--verbosity=1", "--max-samples=10", "--max-steps=150", "--seed=1"]
-  const invariants = ["--invariants", "TypeOK", "Safe", "OneMoves"]
-  const run = ["run", join(folder, "TrafficLight.qnt")]
+test.for([
+  { find: '.set(Moving, "red")', replace: "", verdict: "❌ Safe" },
+  { find: "a.exclude(Set(Other(Moving)))", replace: "a", verdict: "No violation found" },
+  { find: 'if (light.get(d) == "green") asked else', replace: "", verdict: "No violation found" },
+])("after the page's change to $find, its command says $verdict", async ({ verdict, ...edit }) => {
+  expect(page).toContain(`\`${edit.find}\``)
+  const changed = applyEdits(read("TrafficLight.qnt"), [edit], "TrafficLight.qnt")
+  const folder = makeFolder({ "TrafficLight.qnt": changed })
 
-  const { stdout, status } = spawnSync(join(root, "node_modules/.bin/quint"), [...run, ...options, ...invariants], {
-    cwd: root,
-    encoding: "utf8",
-  })
+  const [command = ""] = /npx quint run .*/.exec(page) ?? []
+  const onChangedFile = command.replace("docs/tla/TrafficLight.qnt", `"${join(folder, "TrafficLight.qnt")}"`)
+  const { printed } = await runExample(onChangedFile, root)
 
-  expect(stdout).toContain("❌ Safe")
-  expect(status).toBe(1)
+  expect(printed).toContain(verdict)
 })
 
 test("the first difference between a crossing and its specification is reported", () => {
