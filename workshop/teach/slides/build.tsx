@@ -5,18 +5,21 @@ import { build } from "esbuild"
 import { renderToString } from "preact-render-to-string"
 import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
+import { withIncludedSections } from "./included-sections.ts"
 import { stepAttributes } from "./steps.ts"
 import { formatDocument } from "../../pages/shared/document.tsx"
 import { InlinePicture } from "../../pages/shared/inline-picture.tsx"
 import { isRelative, linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 
 const docs = join(root, "docs")
-const decks = join(docs, "teach/days/slides")
+const decksFolder = "docs/teach/days/slides"
 const page = join(root, "workshop/teach/slides/page")
+
+const slideSeparator = "\n---\n"
 
 /** `day-0` to `day-4`, and `handouts`. */
 export const deckNames = (): readonly string[] =>
-  readdirSync(decks)
+  readdirSync(join(root, decksFolder))
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.replace(".md", ""))
 
@@ -31,8 +34,10 @@ export async function slideFiles(
 ): Promise<Files> {
   const files: Files = new Map()
   for (const name of names) {
-    const text = linkToPages(readFileSync(join(decks, `${name}.md`), "utf8"), pageOf)
-    files.set(`slides/${name}.html`, toPage(name, hasNotes ? text : withoutNotes(text)))
+    const written = readFileSync(join(root, decksFolder, `${name}.md`), "utf8").split(slideSeparator)
+    const slides = written.map((slide) => withIncludedSections(slide, decksFolder))
+    const shown = hasNotes ? slides : slides.map(withoutNotes)
+    files.set(`slides/${name}.html`, toPage(name, linkToPages(shown.join(slideSeparator), pageOf)))
   }
 
   const { outputFiles } = await build({
@@ -64,16 +69,12 @@ function linkToPages(text: string, pageOf: PageOf): string {
     const { label, target, anchor } = link
     if (!isRelative(link) || !target.endsWith(".md")) return link.source
 
-    const page = pageOf(posix.join("docs/teach/days/slides", target))
+    const page = pageOf(posix.join(decksFolder, target))
     return page === undefined ? label : `[${label}](../${page.replace(/\.md$/, ".html")}${anchor})`
   })
 }
 
-const withoutNotes = (text: string): string =>
-  text
-    .split("\n---\n")
-    .map((slide) => slide.replace(/^Note:[^]*/m, ""))
-    .join("\n---\n")
+const withoutNotes = (slide: string): string => slide.replace(/^Note:[^]*/m, "")
 
 /** The room for a picture beside a slide's text, in pixels. */
 const roomWidth = 780

@@ -89,3 +89,15 @@ browserTest.for(deckNames())("no slide of %s overflows at 1280x720, or has a log
 test("present takes a day's number", async () => {
   await expectSuccess(`present 3 --save ${makeFolder()}`, "day-3.html")
 })
+
+test.for([
+  { name: "handouts", question: "n3 has a bug", answer: "t1 V13 v31 c3" },
+  { name: "day-2", question: "Do four servers survive", answer: "A majority of four is three" },
+])("$name has the questions of a student's page, and their answers only in the notes", async (deck) => {
+  const path = `slides/${deck.name}.html`
+  const withoutNotes = String((await slideFiles([deck.name], false)).get(path))
+
+  expect(withoutNotes).toContain(deck.question)
+  expect(withoutNotes).not.toContain(deck.answer)
+  expect(String(files.get(path))).toContain(deck.answer)
+})
