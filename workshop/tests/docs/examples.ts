@@ -59,7 +59,7 @@ export function examplesIn({ path, fences }: Document): readonly Example[] {
 }
 
 function onReferenceSolution(command: string): string {
-  return command.replace("workshop run ", "workshop run --subject reference ")
+  return command.replace(/workshop \w+/, "$& --subject reference")
 }
 
 /** The programs that `npx` would start. Starting them directly is faster. */

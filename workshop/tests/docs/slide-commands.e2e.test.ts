@@ -138,8 +138,6 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
-    "npx quint run docs/tla/TrafficLight", // tla.e2e.test.ts
-    "npx workshop run --subject reference docs/tla/crossing.ts", // examples.e2e.test.ts, on the TLA+ page
     "npx workshop together ", // branches.e2e.test.ts
     "npx workshop lab --cluster ", // lab/page.e2e.test.ts
   ]
