@@ -8,6 +8,7 @@ import { confirm, type Consent } from "../../../lib/text/ask.ts"
 import { bold, cyan, dim } from "../../../lib/text/style.ts"
 import { solutionIn } from "../../../test-runner/progress/language.ts"
 import { namedStage } from "../../../test-runner/progress/progress.ts"
+import { formatReview } from "../../report/completion.ts"
 
 export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   const stage = namedStage(n)
@@ -24,6 +25,7 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
       bold(`The reference solution for project ${n}`),
       ...files.map((file) => `  ${cyan(file)}`),
       dim("Yours may look different: any solution that passes the suite is correct."),
+      ...formatReview(stage),
     ].join("\n") + "\n",
   )
   return true

@@ -1,0 +1,117 @@
+/** Formats what `workshop test` says when a project is done. */
+import type { TestOutcome } from "../../test-runner/run/outcome.ts"
+import { bold, cyan, green } from "../../lib/text/style.ts"
+import { isDone, isStarted, stageAfter } from "../../test-runner/progress/progress.ts"
+import { savedResult } from "../../test-runner/progress/saved-results.ts"
+import { chosenRoute, projectsLeftOut, skippedProjects, stagesOnRoute, type Route } from "../../course/routes.ts"
+import {
+  formatProjects,
+  planningStage,
+  consensusStage,
+  electionStage,
+  systemStage,
+  type Stage,
+} from "../../course/stages.ts"
+import { formatCourseEnd } from "./course-end.ts"
+import { hasReference } from "../../course/sealed/kit-info.ts"
+import { readSpec } from "../../course/spec.ts"
+import { exerciseTestedBy } from "../../course/exercises.ts"
+import { formatOwnServerOffer, isOwnServerDue } from "./own-server.ts"
+import { importedStages } from "../../course/imported-stages.ts"
+import { reviewOf } from "../../course/reviews.ts"
+
+/** Messages for projects that end with something students can demonstrate. */
+const builtRaft = `${bold("You have built Raft.")} Things to try:
+  ${cyan("npx workshop cluster")}  runs a database on it
+  ${cyan("npx workshop lab")}      shows it step by step
+  ${cyan("npx workshop search")}   tries to break it
+To design one of your own, read ${cyan("docs/test-your-raft/design-your-own.md")}.
+`
+const builtDatabase = `${bold("You have built a distributed database.")} Start it with ${cyan("npx workshop cluster")}, and kill its leader.\n`
+const wroteFeature = `${bold("Your roll call works.")} Watch it: ${cyan("npx workshop run docs/examples/03-roll-call.ts")}
+What does it lack? Answer four questions in ${cyan("projects/03-planning/PLAN.md")}.
+`
+const electsLeaders = `${bold("Your code elects leaders.")} Watch it: ${cyan("npx workshop lab")}.\n`
+
+/**
+ * The message for finishing a project. It depends on the route, because Raft is complete after project 7 on one route,
+ * and after project 6 on the other.
+ */
+const achievements: Readonly<Record<Route, ReadonlyMap<Stage, string>>> = {
+  whole: new Map([
+    [planningStage, wroteFeature],
+    [electionStage, builtRaft],
+    [systemStage, builtDatabase],
+  ]),
+  "raft-first": new Map([
+    [planningStage, wroteFeature],
+    [electionStage, electsLeaders],
+    [consensusStage, builtRaft],
+    [systemStage, builtDatabase],
+  ]),
+}
+
+/** A student who has skipped a part of Raft has not built it. */
+function achievementFor(stage: Stage): string | undefined {
+  const achievement = achievements[chosenRoute() ?? "whole"].get(stage)
+  if (achievement !== builtRaft || !skippedProjects().some(({ kind }) => kind === "raft")) return achievement
+  return stage === electionStage ? electsLeaders : undefined
+}
+
+/** @param optional  the next optional test that does not pass yet, if any */
+export function formatCompletion(stage: Stage, optional: TestOutcome | undefined): string {
+  const nextStage = stageAfter(stage)
+  const achievement = achievementFor(stage)
+
+  let text = green(`Project ${stage.n} is done.`)
+  text += achievement === undefined ? " " : `\n${achievement}`
+  if (!nextStage) {
+    text += formatCourseEnd()
+  } else if (isOwnServerDue(nextStage)) {
+    text += formatOwnServerOffer(nextStage)
+  } else {
+    const verb = isStarted(nextStage) ? "test" : "start"
+    text += "Next: " + cyan(`npx workshop ${verb} ${nextStage.n}`)
+  }
+
+  const optionalParts = optional && !exerciseTestedBy(optional) ? describeOptional(stage, optional) : ""
+  return [text.trimEnd(), ...formatReview(stage)].join("\n") + optionalParts + describeRerun(stage)
+}
+
+/** The line that names a project's guided review, if the student has that file. */
+export function formatReview(stage: Stage): readonly string[] {
+  const review = reviewOf(stage)
+  return review === undefined ? [] : [`Review your code with this guide: ${cyan(review)}`]
+}
+
+function describeOptional(stage: Stage, test: TestOutcome): string {
+  const { rules, path } = readSpec(stage)
+  const page = rules.findLast(({ number }) => test.rules.includes(number))?.path ?? path
+
+  const usesReference = test.failure?.kind === "not-written" && hasReference(stage)
+  const note = usesReference ? " Until you write them, the reference solution is used." : ""
+  return `\nTo go further, try ${test.id} and the other optional parts in ${page}.${note}`
+}
+
+/**
+ * Suggests testing a finished project again if it ran on the reference solutions, and the student has now replaced all
+ * of that code.
+ */
+function describeRerun(done: Stage): string {
+  const route = stagesOnRoute()
+  const dependent = route
+    .slice(0, route.indexOf(done))
+    .findLast((project) => isDone(project) && importedStages(project).includes(done))
+  if (!dependent) return ""
+
+  const result = savedResult(dependent)
+  if (result?.on !== "mine" || !result.referenceProjects.includes(done.n)) return ""
+
+  const referenceProjects = importedStages(dependent).filter(
+    (project) => result.referenceProjects.includes(project.n) && !projectsLeftOut().includes(project),
+  )
+  if (!referenceProjects.includes(done) || !referenceProjects.every(isDone)) return ""
+
+  const command = cyan(`npx workshop test ${dependent.n}`)
+  return `\nProject ${dependent.n} now uses your ${formatProjects(referenceProjects)}. Try them together: ${command}`
+}
