@@ -4,7 +4,7 @@
  */
 import { groupOf, isOptional } from "./required.ts"
 import { memoize } from "../lib/memoize.ts"
-import type { Hint, Spec } from "./spec.ts"
+import type { Hint, Rule, Spec } from "./spec.ts"
 
 export interface OrderedTest {
   readonly id: string
@@ -27,6 +27,12 @@ export function lessonStepOf({ rules }: Rules, test: OrderedTest): number {
   const steps = stepsOfGroup({ rules }, groupOf(test))
   const earliest = isLong(test) ? steps.at(-1) : steps[0]
   return Math.max(earliest ?? 0, ...cited.map(({ lessonStep }) => lessonStep))
+}
+
+/** Returns the first rule of a test's lesson step. It has the step's number and page. */
+export function firstRuleOfStep(spec: Rules, test: OrderedTest): Rule | undefined {
+  const step = lessonStepOf(spec, test)
+  return spec.rules.find(({ lessonStep }) => lessonStep === step)
 }
 
 export const firstLessonStepOf = (spec: Rules, group: string): number => stepsOfGroup(spec, group)[0] ?? 0

@@ -19,6 +19,10 @@ export interface Stage {
    * one as real servers.
    */
   readonly kind: "warm-up" | "raft" | "tool" | "store"
+  /** The days of the five-day workshop, 0 to 4, on which it is written. Empty if it comes after them. */
+  readonly days: readonly number[]
+  /** If it takes two days, the number of the step with which the second one begins. */
+  readonly firstStepOfSecondDay?: number
   /** How many processes share its suite, if the machine has as many cores. A longer suite gets more. */
   readonly processes: number
   /**
@@ -43,6 +47,7 @@ export const kvServerStage: Stage = {
   name: "01-kv-server",
   title: "Key-value server",
   kind: "warm-up",
+  days: [0],
   processes: 1,
   isIoBound: true,
   blackBoxGroups: ["1b", "1c"],
@@ -53,6 +58,7 @@ export const trafficLightStage: Stage = {
   name: "02-traffic-light",
   title: "Traffic light",
   kind: "warm-up",
+  days: [0],
   processes: 1,
 }
 
@@ -61,6 +67,7 @@ export const planningStage: Stage = {
   name: "03-planning",
   title: "Planning",
   kind: "warm-up",
+  days: [1],
   processes: 1,
   extraProcesses: 1,
   isIoBound: true,
@@ -71,6 +78,7 @@ export const logStage: Stage = {
   name: "04-the-log",
   title: "The log",
   kind: "raft",
+  days: [1],
   processes: 2,
 }
 
@@ -79,6 +87,7 @@ export const replicationStage: Stage = {
   name: "05-log-replication",
   title: "Log replication",
   kind: "raft",
+  days: [2],
   processes: 2,
   needsAllSeeds: true,
 }
@@ -88,6 +97,8 @@ export const consensusStage: Stage = {
   name: "06-consensus",
   title: "Consensus",
   kind: "raft",
+  days: [2, 3],
+  firstStepOfSecondDay: 5,
   processes: 2,
   needsAllSeeds: true,
 }
@@ -98,6 +109,7 @@ export const electionStage: Stage = {
   name: "07-leader-election",
   title: "Leader election",
   kind: "raft",
+  days: [3],
   processes: 2,
   needsAllSeeds: true,
 }
@@ -107,6 +119,7 @@ export const testingStage: Stage = {
   name: "08-testing",
   title: "Testing",
   kind: "tool",
+  days: [4],
   processes: 4,
   catchesBugsInTheirStep: true,
   toolFolders: ["figure-2", "fuzzer", "invariants", "situations"],
@@ -117,6 +130,7 @@ export const simulationStage: Stage = {
   name: "09-simulation",
   title: "Simulation",
   kind: "tool",
+  days: [],
   processes: 4,
   catchesBugsInTheirStep: true,
   toolFolders: ["hunt"],
@@ -127,6 +141,7 @@ export const systemStage: Stage = {
   name: "10-the-system",
   title: "The system",
   kind: "store",
+  days: [4],
   processes: 4,
   extraProcesses: 2,
   isIoBound: true,
@@ -143,6 +158,7 @@ export const fullStage: Stage = {
   name: "11-the-rest-of-raft",
   title: "The rest of Raft",
   kind: "store",
+  days: [],
   processes: 4,
   isIoBound: true,
   catchesBugsInTheirStep: true,

@@ -26,7 +26,6 @@ import { exerciseTestedBy } from "../course/exercises.ts"
 import { requireTypeScript } from "./progress/language.ts"
 import type { Effort } from "./effort.ts"
 import { examineFailure } from "./diagnosis/examine.ts"
-import { formatLocation } from "../lib/location.ts"
 
 /** The part of a suite to run: all of it if `seed` is `null` and `only` is empty. */
 export interface TestSelection extends Pick<RunSettings, "seed">, Pick<RunOptions, "skipsLaterSteps"> {
@@ -212,7 +211,7 @@ export class TestSession {
     if (subject.name !== "mine" || seed !== null || isTrial === true) return outcome
 
     const next = this.whatIsNext(outcome, only)
-    const location = next.kind === "fix" ? formatLocation(locationToFix(outcome, next.test)) : undefined
+    const location = next.kind === "fix" ? locationToFix(outcome, next.test) : undefined
     await saveResult(outcome, next, location, tested, runnableTests(stage, subject.sourceRoot, this.#allTests))
     if (!doesNotLoad(outcome)) this.#remember(outcome) // a typo must not make all tests count as fixed afterwards
     return outcome

@@ -24,12 +24,7 @@ export function rulesCitedBy(stage: Stage, test: Pick<TestInfo, "id" | "rules">)
  * step that only puts the earlier ones together.
  */
 export function filesImplementing(stage: Stage, rules: readonly Rule[], sourceRoot: string): readonly string[] {
-  // Matches a reference to the spec, such as `11, chapter 2, step 1, rules 8 and 9`.
-  const citation = new RegExp(`\\b${stage.n}[a-z]?, (?:[^,]+, )*?(rules? [^.]*)`)
-  const files = skeletonCode(stage, sourceRoot).files.map(({ path, notes }) => ({
-    path,
-    cited: notes.flatMap(({ text }) => rulesIn(citation.exec(text)?.[1] ?? "")),
-  }))
+  const files = citationsByFile(stage, sourceRoot)
   const filesCiting = ({ number }: Rule): readonly string[] =>
     files.filter(({ cited }) => cited.includes(number)).map(({ path }) => path)
 
@@ -42,4 +37,25 @@ export function filesImplementing(stage: Stage, rules: readonly Rule[], sourceRo
     ({ group, lessonStep }) => group === first?.group && lessonStep <= first.lessonStep,
   )
   return earlier.flatMap(filesCiting).slice(-1)
+}
+
+/** The rules that the skeleton of this file leaves to the student, in the order of the spec. */
+export function rulesImplementedIn(stage: Stage, file: string, sourceRoot: string): readonly Rule[] {
+  const cited = citationsByFile(stage, sourceRoot).find(({ path }) => path === file)?.cited ?? []
+  return readSpec(stage).rules.filter(({ number, isGiven }) => cited.includes(number) && !isGiven)
+}
+
+interface Citations {
+  readonly path: string
+  /** The numbers of the rules that the file's skeleton cites. */
+  readonly cited: readonly number[]
+}
+
+function citationsByFile(stage: Stage, sourceRoot: string): readonly Citations[] {
+  // Matches a reference to the spec, such as `11, chapter 2, step 1, rules 8 and 9`.
+  const citation = new RegExp(`\\b${stage.n}[a-z]?, (?:[^,]+, )*?(rules? [^.]*)`)
+  return skeletonCode(stage, sourceRoot).files.map(({ path, notes }) => ({
+    path,
+    cited: notes.flatMap(({ text }) => rulesIn(citation.exec(text)?.[1] ?? "")),
+  }))
 }

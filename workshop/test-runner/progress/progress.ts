@@ -92,6 +92,12 @@ function editedAt(stage: Stage): number {
   return Math.max(...edited.map((path) => modifiedAt(path)))
 }
 
+/** The file of this project that the student saved last. In Python or Go, they write only one. */
+export function lastEditedFile(stage: Stage): string | undefined {
+  const newestFirst = changedFiles(stage).toSorted((a, b) => modifiedAt(b) - modifiedAt(a))
+  return nonTypeScriptSourceOf(stage) ?? newestFirst[0]
+}
+
 /** The project to work on: the one that was edited last, until it is done. */
 export function currentStage(): Stage | undefined {
   const started = stagesOnRoute().filter((stage) => isStarted(stage))

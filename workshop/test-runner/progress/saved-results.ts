@@ -7,6 +7,7 @@ import { join, readText, writeAtomically } from "#host/files"
 import { notWritableCodes, hasCode, hashFiles, readTexts } from "../../lib/files.ts"
 import { ownFiles, projectFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
+import type { Location } from "../../lib/location.ts"
 import { stateFolder } from "../../lib/root.ts"
 import type { TestInfo } from "../suite/protocol.ts"
 import { suiteSources } from "../bundle/bundle-suite.ts"
@@ -27,9 +28,16 @@ const passedMilestone = z.object({
   hash: z.string(),
 })
 
+const savedTest = z.object({
+  id: z.string(),
+  rules: z.array(z.number()).readonly(),
+  timeFactor: z.number().default(1), // release 6.0 did not save it
+  passed: z.boolean(),
+})
+
 const resultSchema = z.object({
   /** Every test in the suite, with its most recent result. */
-  tests: z.array(z.object({ id: z.string(), rules: z.array(z.number()).readonly(), passed: z.boolean() })),
+  tests: z.array(savedTest).readonly(),
   /** The value of `--on`: whether the run used the student's earlier projects, or the reference solutions. */
   on: z.enum(["mine", "reference"]),
   /** The projects that came from the reference solution in the last run. */
@@ -41,7 +49,8 @@ const resultSchema = z.object({
       title: z.string(),
       rules: z.array(z.number()).readonly(),
       doesNotLoad: z.boolean(),
-      location: z.string().optional(),
+      /** Release 6.0 saved a string, which is ignored. */
+      location: z.object({ file: z.string(), line: z.number().exactOptional() }).optional().catch(undefined),
     })
     .optional(),
   /**
@@ -51,6 +60,8 @@ const resultSchema = z.object({
   fingerprint: z.string(),
   /** A hash of the suite and of the project's own files in the last run. */
   own: z.string(),
+  /** A hash of each file in `projects/` that the last run depended on, by path. Release 6.0 did not save them. */
+  sources: z.record(z.string(), z.string()).optional(),
   /** The milestones that have passed all their tests on one version of their files. */
   passed: z.array(passedMilestone),
 })
@@ -66,6 +77,7 @@ const schema = z.object({
 
 type SavedState = z.infer<typeof schema>
 type Result = z.infer<typeof resultSchema>
+export type ShownFailure = NonNullable<Result["shownFailure"]>
 
 const file = join(stateFolder, "memory.json")
 
@@ -97,7 +109,7 @@ function save(saved: SavedState): void {
  * Identifies the version of the code that a run tests. Capture it before the run, since the student may save a file
  * during the run.
  */
-interface TestedVersion extends Pick<Result, "on" | "referenceProjects" | "fingerprint"> {
+interface TestedVersion extends Pick<Result, "on" | "referenceProjects" | "fingerprint" | "sources"> {
   readonly files: ReadonlyMap<string, string>
 }
 
@@ -106,6 +118,7 @@ export function captureTestedVersion(stage: Stage, on: CodeOwner, { referencePro
     on,
     referenceProjects,
     fingerprint: fingerprint(stage, referenceProjects),
+    sources: hashSources(stage, referenceProjects),
     files: ownAndSuite(stage),
   }
 }
@@ -118,7 +131,7 @@ export function captureTestedVersion(stage: Stage, on: CodeOwner, { referencePro
 export async function saveResult(
   outcome: SuiteOutcome,
   nextAction: NextAction,
-  location: string | undefined,
+  location: Location | undefined,
   tested: TestedVersion,
   all: readonly TestInfo[],
 ): Promise<void> {
@@ -150,14 +163,18 @@ export async function saveResult(
     return passedOnTheseFiles ? [{ ...milestone, hash }] : earlier
   })
 
+  // A failure that stays from an earlier run keeps only its file, since the line may have moved.
   const shown = failureToShow(outcome, nextAction, before)
+  const earlierLocation = shown?.location && { file: shown.location.file }
+
   const result = {
-    tests: all.map(({ id, rules }) => ({ id, rules, passed: hasPassed(id) })),
+    tests: all.map(({ id, rules, timeFactor }) => ({ id, rules, timeFactor, passed: hasPassed(id) })),
     on: isWhole ? tested.on : (before?.on ?? tested.on),
     referenceProjects: tested.referenceProjects,
-    shownFailure: shown && { ...shown, location: location ?? shown.location },
+    shownFailure: shown && { ...shown, location: location ?? earlierLocation },
     fingerprint: isOneVersion ? tested.fingerprint : "",
     own: hashOf(tested.files),
+    sources: tested.sources,
     passed,
   }
   save({ ...saved, results: { ...saved.results, [stage.n]: result } })
@@ -182,7 +199,7 @@ function failureToShow(
   return isFixed ? undefined : before?.shownFailure
 }
 
-interface SavedResult extends Result {
+export interface SavedResult extends Result {
   /** Whether any file that the results depend on has changed since. */
   readonly stale: boolean
   /** Whether the project itself has changed since the last run. */
@@ -195,6 +212,12 @@ export function savedResult(stage: Stage): SavedResult | undefined {
 
   const stale = result.fingerprint !== fingerprint(stage, result.referenceProjects)
   return { ...result, stale, isEdited: stale && result.own !== hashOf(ownAndSuite(stage)) }
+}
+
+/** The files of the project, and of those that it imports, that are known to have changed since the last run. */
+export function filesChangedSince(stage: Stage, { sources = {}, referenceProjects }: SavedResult): readonly string[] {
+  const now = Object.entries(hashSources(stage, referenceProjects))
+  return now.filter(([path, hash]) => path in sources && sources[path] !== hash).map(([path]) => path)
 }
 
 /** The milestones that have passed their own tests, and whose files have not changed since. */
@@ -236,12 +259,17 @@ function hashOf(files: ReadonlyMap<string, string>, ignored: readonly string[] =
   return hashFiles([...files].filter(([path]) => !ignored.includes(path))).slice(0, 16)
 }
 
-/**
- * A hash of the files that a result depends on: the project, those that it imports unless they come from the reference
- * solution, and the suite.
- */
-function fingerprint(stage: Stage, referenceProjects: readonly number[]): string {
+/** The files of the project, and of those that it imports unless they come from the reference solution. */
+function sourcesOf(stage: Stage, referenceProjects: readonly number[]): readonly string[] {
   const imported = importedStages(stage).filter(({ n }) => !referenceProjects.includes(n))
-  const sources = [...imported, stage].flatMap((project) => projectFiles(project))
-  return hashOf(readTexts([...sources, ...suiteSources(stage)]))
+  return [...imported, stage].flatMap((project) => projectFiles(project))
+}
+
+function hashSources(stage: Stage, referenceProjects: readonly number[]): Record<string, string> {
+  return Object.fromEntries(sourcesOf(stage, referenceProjects).map((path) => [path, hashOf(readTexts([path]))]))
+}
+
+/** A hash of the files that a result depends on: the sources and the suite. */
+function fingerprint(stage: Stage, referenceProjects: readonly number[]): string {
+  return hashOf(readTexts([...sourcesOf(stage, referenceProjects), ...suiteSources(stage)]))
 }

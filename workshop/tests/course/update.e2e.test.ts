@@ -204,7 +204,7 @@ async function expectOverviewsToShowOwnWork(students: Students): Promise<void> {
 
   for (const student of [...Object.values(students), elsewhere]) {
     const { out } = await student.workshop()
-    const started = out.match(/\d+(?= .* started)/g) ?? []
+    const started = out.match(/\d+(?= .* (days?|later) .* started)/g) ?? []
     expect(started).toEqual(student === onMain ? [] : ["4"])
   }
 }

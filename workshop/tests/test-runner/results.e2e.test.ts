@@ -21,7 +21,7 @@ test("the overview does not call a project done on the results of other code", a
   const path = JSON.stringify(`${clone.path}/${index}`)
   clone.write(index, `${solution}\nglobalThis.process.getBuiltinModule("fs").writeFileSync(${path}, "export {}")`)
   await clone.workshop("test", "4")
-  await clone.expectSuccess("", "npx workshop test 4 shows your progress")
+  await clone.expectSuccess("", "npx workshop test 4 --watch shows your progress")
 
   clone.write(index, solution)
   await clone.workshop("test", "4")
@@ -29,7 +29,10 @@ test("the overview does not call a project done on the results of other code", a
 
   clone.write(index, solution.replace("log.entries.concat", "log.entries.slice(1).concat"))
   await clone.expectSuccess("test 4a", "8 of 8 tests pass")
-  await clone.expectSuccess("", /▶ 4 The log .*some tests not run yet.* npx workshop test 4 shows your progress/)
+  await clone.expectSuccess(
+    "",
+    /▶ 4 The log .*some tests not run yet.* npx workshop test 4 --watch shows your progress/,
+  )
 })
 
 test("a failing test prints the fine print of its rule, once there is code that it could be about", async () => {

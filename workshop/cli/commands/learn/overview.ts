@@ -5,36 +5,39 @@ import { isComplete, splitRequired, formatProgress } from "../../../course/requi
 import { chosenRoute, skippedProjects, stagesOnRoute } from "../../../course/routes.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { savedResult } from "../../../test-runner/progress/saved-results.ts"
-import { currentStage, isDone, isStarted, stageAfter } from "../../../test-runner/progress/progress.ts"
+import { currentStage, hasStartedNothing, isDone, isStarted } from "../../../test-runner/progress/progress.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
-import { workingFolderOf } from "../../../course/project-files.ts"
 import { languageFor } from "../../../test-runner/progress/language.ts"
 import { formatChallengesWon } from "../../report/challenges.ts"
 import { formatCourseEnd } from "../../report/course-end.ts"
-import { whereExperimentIs } from "../../report/experiments.ts"
-import { scopeOf } from "../../report/scope.ts"
 import { formatFirstStep } from "./start.ts"
-import { bold, clip, cyan, dim, formatList, green, icon, wrap, yellow } from "../../../lib/text/style.ts"
-import { exerciseTestedBy } from "../../../course/exercises.ts"
-import { formatOwnServerOffer, formatHowToSkip, isOwnServerDue } from "../../report/own-server.ts"
+import { bold, cyan, dim, formatList, green, icon, wrap, yellow } from "../../../lib/text/style.ts"
+import { daysOfStep, daysPage, eveningsPage, pageOfDay } from "../../../course/days.ts"
+import { findStoppingPoint, type StoppingPoint } from "../../../test-runner/diagnosis/stopping-point.ts"
+import { formatHowToResume } from "../../report/resume.ts"
+import { ownServer } from "../../../course/exercises.ts"
+import { formatOwnServerOffer, isOwnServerDue } from "../../report/own-server.ts"
 
 /** The width of the overview's left column. */
 const labelWidth = 25
+
+/** The width of the column of days, with the gap after it. */
+const daysWidth = 10
 
 /** `workshop` without a command: shows the saved results and the next step. It does not run a suite. */
 export function overview(): string {
   const current = currentStage()
   const skipped = skippedProjects().filter((stage) => stage !== current)
   const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current, skipped.includes(stage)))
-  const started = current !== undefined && isStarted(current)
+  const point = current && isStarted(current) ? findStoppingPoint(current) : undefined
   const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
-  const footer = ["", formatNextStep(current, started), "", ...formatSuggestions()]
+  const footer = ["", formatNextStep(current, point), "", ...formatPlan(current, point), ...formatSuggestions()]
 
   const whole = ["", title, "", ...rows, ...footer].join("\n")
   const fits = !process.stdout.isTTY || whole.split("\n").length < (process.stdout.rows || Infinity)
   if (fits) return whole
 
-  return ["", title, "", ...withoutUnstarted(rows, current), ...footer].join("\n")
+  return [title, "", ...withoutUnstarted(rows, current), ...footer].join("\n")
 }
 
 function formatRow(stage: Stage, isCurrent: boolean, isSkipped: boolean): string {
@@ -42,7 +45,16 @@ function formatRow(stage: Stage, isCurrent: boolean, isSkipped: boolean): string
   const title = stage.title.padEnd(18)
   const progress = isSkipped ? dim("skipped") : formatState(stage, isStarted(stage))
   const state = [progress, formatChallengesWon(stage)].filter(Boolean).join("  ")
-  return `${iconFor(stage, isCurrent)} ${number}  ${isCurrent ? bold(title) : title} ${wrap(state, labelWidth)}`.trimEnd()
+
+  const label = `${iconFor(stage, isCurrent)} ${number}  ${isCurrent ? bold(title) : title}`
+  const days = describeDays(stage)
+  const gap = " ".repeat(daysWidth - days.length)
+  return `${label} ${dim(days)}${gap}${wrap(state, labelWidth + daysWidth)}`.trimEnd()
+}
+
+function describeDays({ days }: Stage): string {
+  if (days.length === 0) return "later"
+  return `${days.length === 1 ? "day" : "days"} ${days.join("–")}`
 }
 
 function iconFor(stage: Stage, isCurrent: boolean): string {
@@ -61,6 +73,22 @@ function withoutUnstarted(lines: readonly string[], current: Stage | undefined):
   return later.length === 0 ? kept : [...kept, dim(`      not started: ${formatList(later)}`)]
 }
 
+const formatSuggestion = (question: string, answer: string): string => `${question.padEnd(labelWidth)} ${answer}`
+
+/** Points to the page of the student's day. Only the evenings cover "Raft first", and the projects after day 4. */
+function formatPlan(current: Stage | undefined, point: StoppingPoint | undefined): readonly string[] {
+  if (!current) return []
+
+  const evenings = cyan(eveningsPage)
+  const followsDays = chosenRoute() !== "raft-first" && current.days.length > 0
+  if (!followsDays) return [formatSuggestion("A plan for your evenings:", evenings)]
+  if (hasStartedNothing()) return [formatSuggestion("Five days, or evenings?", `${cyan(daysPage)} or ${evenings}`)]
+
+  const stage = isOwnServerDue(current) ? ownServer.stage : current
+  const days = daysOfStep(stage, point ? point.step?.numberedStep : "1")
+  return days.map((day) => formatSuggestion(`The plan for day ${day}:`, cyan(pageOfDay(day))))
+}
+
 /**
  * Suggests the introduction and the other route. "Raft first" is suggested until project 4 or a later one is started.
  */
@@ -71,7 +99,7 @@ function formatSuggestions(): readonly string[] {
   const hasBegunRaft = started.some(({ kind }) => kind !== "warm-up")
 
   const lines: string[] = []
-  const suggest = (question: string, answer: string) => lines.push(`${question.padEnd(labelWidth)} ${answer}`)
+  const suggest = (question: string, answer: string) => lines.push(formatSuggestion(question, answer))
 
   suggest("Read it in your browser:", cyan("npx workshop book"))
   if (isNew) suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
@@ -102,39 +130,15 @@ function formatState(stage: Stage, started: boolean): string {
   return `${formatProgress(progress)}${on}${stale}`
 }
 
-function formatNextStep(stage: Stage | undefined, started: boolean): string {
+/** @param point  where the student stopped, if they have started the project */
+function formatNextStep(stage: Stage | undefined, point: StoppingPoint | undefined): string {
   if (!stage) return wrap(formatCourseEnd(), 0)
   if (isOwnServerDue(stage)) return formatOwnServerOffer(stage)
+  if (point) return formatHowToResume(stage, point)
 
-  const { n } = stage
-  if (!started) {
-    const language = languageFor(stage)
-    if (language) return formatNextCommand(`npx workshop start ${n}`, `starts this project in ${language}`)
-    return bold(`Your first step in project ${n}`) + `\n\n${formatFirstStep(stage)}`
-  }
+  const language = languageFor(stage)
+  if (!language) return bold(`Your first step in project ${stage.n}`) + `\n\n${formatFirstStep(stage)}`
 
-  const result = savedResult(stage)
-  // After a run of only some tests (an empty fingerprint), their failure is still the next thing to fix.
-  const isCurrent = result !== undefined && (result.fingerprint === "" ? !result.isEdited : !result.stale)
-  if (!isCurrent || !result.shownFailure) return formatNextCommand(`npx workshop test ${n}`, "shows your progress")
-
-  const { id, title, doesNotLoad, location = `${workingFolderOf(stage)}/` } = result.shownFailure
-  const test = bold(clip(`${id} ${title}`, 90))
-
-  // Like `test --watch`, the overview does not give an experiment away.
-  const discovered = readSpec(stage).rules.find(({ experimentFails }) => experimentFails?.includes(id))
-  const goal = discovered
-    ? `do the experiment at ${whereExperimentIs(discovered)} if you haven't yet, and make ${bold(id)} pass`
-    : `make this test pass: ${test}`
-
-  const task = doesNotLoad ? "make your files load" : goal
-  const command = cyan(`npx workshop test ${scopeOf(stage, { id })} --watch`)
-  const lines = [wrap(`Next: ${task}`, 6), `      in ${location}`, `      with ${command}`]
-
-  const isOptional = exerciseTestedBy({ id })?.isRequired === false
-  const nextStage = isOptional ? stageAfter(stage) : undefined
-  if (nextStage) lines.push(formatHowToSkip(nextStage))
-  return lines.join("\n")
+  const command = cyan(`npx workshop start ${stage.n}`)
+  return `Next: ${command} ` + dim(`starts this project in ${language}`)
 }
-
-const formatNextCommand = (command: string, purpose: string): string => `Next: ${cyan(command)} ${dim(purpose)}`

@@ -233,7 +233,7 @@ describe("a student", () => {
     }
     expect((await fetch(`${address}raft-reference.js`)).status).toBe(404)
 
-    await student.expectSuccess("", /4 The log done ★ challenge won/)
+    await student.expectSuccess("", /4 The log day 1 done ★ challenge won/)
     expect(await student.expectSuccess("test 4", "Project 4 is done")).not.toContain("challenge")
 
     await server.end()

@@ -11,7 +11,7 @@ const clone = new LightClone()
 const queue = "projects/01-kv-server/queue.ts"
 
 test("in a fresh clone, the progress overview lists all projects, with project 1 next", async () => {
-  const overview = /▶ 1 Key-value server · 2 .* 11 The rest of Raft Your first step in project 1/
+  const overview = /▶ 1 Key-value server day 0 · 2 .* 11 The rest of Raft later Your first step in project 1/
   const out = await clone.expectSuccess("", overview)
 
   const widths = out.split("\n").map((line) => line.length)
@@ -21,7 +21,10 @@ test("in a fresh clone, the progress overview lists all projects, with project 1
 test("the overview offers the introduction and the other route, and follows the route that is chosen", async () => {
   await clone.expectSuccess("", /docs\/learn\/introduction\.md .* npx workshop start --route raft-first/)
   await clone.expectSuccess("start --route raft-first", "Project 4 · The log")
-  await clone.expectSuccess("", /Raft first ▶ 4 The log · 7 Leader election · 5 .* Your first step in project 4/)
+  await clone.expectSuccess(
+    "",
+    /Raft first ▶ 4 The log day 1 · 7 Leader election day 3 · 5 .* Your first step in project 4/,
+  )
   await clone.expectSuccess("start --route whole", "Project 1 · Key-value server")
 })
 
@@ -82,7 +85,7 @@ test("--test runs one group, and the progress overview counts its tests", async 
   await clone.expectSuccess("test 4d.2 --test 4c.1 --test 4c.2", "3 of 3 tests pass")
   await clone.expectSuccess("test 1d.4 --subject reference", "1 of 1 test passes") // not "done"
   await expectUsageError("run 11 --subject reference", "npx workshop run 11 --id", clone.inSubprocess)
-  await clone.expectSuccess("", /4 The log 4 of \d+ tests/)
+  await clone.expectSuccess("", /4 The log day 1 4 of \d+ tests/)
 })
 
 test("projects in another folder can be tested, regardless of that folder's package.json", async () => {

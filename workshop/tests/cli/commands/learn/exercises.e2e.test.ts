@@ -57,7 +57,7 @@ test("the server is offered after project 7 on both routes, and can be skipped, 
   await clone.expectFailure("test 7j", `Next: fix ${ownServer}:1`)
   await clone.expectSuccess(
     "",
-    /Leader election done .* test 7j --watch It is optional\. To skip it: npx workshop start 5/,
+    /Leader election day 3 done .* test 7j --watch It is optional\. To skip it: npx workshop start 5/,
   )
 
   // The error is thrown inside `step`, but the mistake is in the server.

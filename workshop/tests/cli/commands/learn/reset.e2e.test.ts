@@ -92,7 +92,7 @@ test("reset brings back a project whose folder was deleted", async () => {
 
 test("without git, work that was done before the first command counts as work, and reset removes it", async () => {
   clone.solve("04-the-log")
-  await expectSuccess("", "The log started, not tested yet", clone.inSubprocess)
+  await expectSuccess("", "The log day 1 started, not tested yet", clone.inSubprocess)
 
   await clone.expectSuccess("reset 4 --yes", /Your work is saved .* has been reset/)
   expect(clone.read(index)).toBe(skeletonOf(index))

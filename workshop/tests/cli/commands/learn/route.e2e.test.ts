@@ -43,9 +43,12 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   const lead = 'return { set: { role: "leader", leader: node.id } }'
   edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
   await clone.expectFailure("test 5", "Next: make 5a.2 pass")
-  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 .* make this test pass: 5a\.2/)
+  await clone.expectSuccess(
+    "",
+    /✔ 7 Leader election day 3 done, including your own server ▶ 5 .* make this test pass: 5a\.2/,
+  )
   await clone.expectSuccess("test 7c", "uses the reference solution to projects 5 and 6")
-  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ▶ 5 /)
+  await clone.expectSuccess("", /✔ 7 Leader election day 3 done, including your own server ▶ 5 /)
 
   clone.solve("05-log-replication")
   edit(
@@ -54,7 +57,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
     '  if (!("once" in lead)) console.log("my lead"), Object.assign(lead, { once: 1 })\n$&',
   )
   await clone.expectSuccess("test 5", "Next: npx workshop start 6")
-  await clone.expectSuccess("", /✔ 7 Leader election done, including your own server ✔ 5 .* ▶ 6 /)
+  await clone.expectSuccess("", /✔ 7 Leader election day 3 done, including your own server ✔ 5 .* ▶ 6 /)
   await clone.expectSuccess("test 7c.9", /uses the reference solution to project 6 until yours is done.* my lead/)
 })
 
@@ -66,11 +69,11 @@ test("a chapter stays done while another one is half written or does not load, a
   edit(membership, /notImplemented\(.*\)/g, "undefined")
   await clone.expectSuccess("test 11c.21", "Each chapter's tests use the reference solution for the other chapters")
   await clone.expectFailure("test 11 --test 11d.10 --test 11d.1", "Next: make 11d.1 pass")
-  await clone.expectSuccess("", /▶ 11 The rest of Raft done .* make this test pass: 11d\.1/)
+  await clone.expectSuccess("", /▶ 11 The rest of Raft later done .* make this test pass: 11d\.1/)
 
   edit(membership, "export const", "export export")
   await clone.expectFailure("test 11c", "a syntax error")
-  await clone.expectSuccess("", /The rest of Raft done .* make your files load/)
+  await clone.expectSuccess("", /The rest of Raft later done .* make your files load/)
   await clone.expectSuccess("hint", "Your files do not load")
 })
 
@@ -162,10 +165,13 @@ test.each(["whole", "raft-first"])(
     await clone.expectSuccess(`start --route ${route}`, "")
     solveFile("11-the-rest-of-raft/backtracking.ts")
     expect(await clone.expectSuccess("test 11b", "builds on the reference solution to")).not.toMatch(/^!/m)
-    await clone.expectSuccess("", /10 The system skipped ✔ 11 .* end of the course\. .* You skipped projects 1 to 10,/)
+    await clone.expectSuccess(
+      "",
+      /10 The system day 4 skipped ✔ 11 .* end of the course\. .* You skipped projects 1 to 10,/,
+    )
 
     solveFile("10-the-system/machine.ts")
-    await clone.expectSuccess("", /9 Simulation skipped ▶ 10 .* Next: npx workshop test 10/)
+    await clone.expectSuccess("", /9 Simulation later skipped ▶ 10 .* Next: npx workshop test 10/)
   },
 )
 
