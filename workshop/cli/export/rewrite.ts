@@ -60,32 +60,62 @@ export async function rewriteFile(file: Source, parsed: ParsedFile, links: FileL
   return header + body.trimStart() + parsed.footer + formatReplaced(selection, links)
 }
 
-function select(file: Source, statements: readonly Statement[], { wanted, replacements }: FileLinks): Selection {
-  const isStudents = file.author === "student"
-  const keepsEverything = isStudents && replacements.size === 0
-  const isWanted = (name: string): boolean => wanted.has(name) || wanted.has("*")
-  const keepsExport = (name: string): boolean => !replacements.has(name) && (isStudents || isWanted(name))
+function select(file: Source, statements: readonly Statement[], links: FileLinks): Selection {
+  if (file.author !== "student") return selectWanted(statements, links)
+  return links.replacements.size === 0 ? selectEverything(statements) : selectWork(file, statements, links)
+}
 
-  // Whatever the student has written stays, even a function that is too unfinished to run.
-  const isWork = ({ text }: Code): boolean => isStudents && !isFromSkeleton(file, text)
-  const isRoot = (code: Code): boolean =>
-    keepsEverything || isWork(code) || code.declares.length === 0 || code.exports.some(keepsExport)
+/** One of our files keeps the exports that other files use. */
+function selectWanted(statements: readonly Statement[], links: FileLinks): Selection {
+  const keepsExport = (name: string): boolean => isWanted(name, links) && !links.replacements.has(name)
+  return { ...selectNeeded(statements, keepsExport, []), replaced: wantedReplacements(links) }
+}
 
-  const allCode = statements.filter((statement) => statement.kind === "code")
-  const usedByRoots = allCode.filter(isRoot).flatMap(({ declares, uses }) => [...declares, ...uses])
+/** A student's file in which nothing is replaced stays as it is. */
+function selectEverything(statements: readonly Statement[]): Selection {
+  const selection = selectNeeded(statements, () => true, codeIn(statements))
+
+  // Students rarely delete the skeleton's import of `notImplemented`, which would make finished work look unfinished.
+  const needs = (name: string): boolean => name !== "notImplemented" || selection.needs(name)
+  return { ...selection, needs, replaced: new Map() }
+}
+
+/** In a file with replacements, whatever the student has written stays, even a function too unfinished to run. */
+function selectWork(file: Source, statements: readonly Statement[], links: FileLinks): Selection {
+  const keepsExport = (name: string): boolean => !links.replacements.has(name)
+  const work = codeIn(statements).filter(({ text }) => !isFromSkeleton(file, text))
+  return { ...selectNeeded(statements, keepsExport, work), replaced: wantedReplacements(links) }
+}
+
+/** Keeps these exports, the code in `alsoKept`, the statements that declare nothing, and whatever all those need. */
+function selectNeeded(
+  statements: readonly Statement[],
+  keepsExport: Selection["keepsExport"],
+  alsoKept: readonly Code[],
+): Omit<Selection, "replaced"> {
+  const allCode = codeIn(statements)
+  const exporting = allCode.filter(({ exports }) => exports.some(keepsExport))
+  const sideEffects = allCode.filter(({ declares }) => declares.length === 0)
+  const roots = [...exporting, ...sideEffects, ...alsoKept]
+
+  const usedByRoots = roots.flatMap(({ declares, uses }) => [...declares, ...uses])
   const listed = statements.flatMap((each) => (each.kind === "export list" && !each.specifier ? each.names : []))
   const exportedByList = listed.filter(({ alias }) => keepsExport(alias)).map(({ name }) => name)
   const needed = namesNeededBy([...usedByRoots, ...exportedByList], allCode)
 
-  // Students rarely delete the skeleton's import of `notImplemented`, which would make finished work look unfinished.
-  const keepsUnused = (name: string): boolean => keepsEverything && name !== "notImplemented"
-
   return {
     keepsExport,
-    keepsCode: (code) => isRoot(code) || code.declares.some((name) => needed.has(name)),
-    needs: (name) => needed.has(name) || keepsUnused(name),
-    replaced: new Map([...replacements].filter(([name]) => isWanted(name))),
+    keepsCode: (code) => roots.includes(code) || code.declares.some((name) => needed.has(name)),
+    needs: (name) => needed.has(name),
   }
+}
+
+const codeIn = (statements: readonly Statement[]): readonly Code[] => statements.filter((each) => each.kind === "code")
+
+const isWanted = (name: string, { wanted }: FileLinks): boolean => wanted.has(name) || wanted.has("*")
+
+function wantedReplacements(links: FileLinks): Selection["replaced"] {
+  return new Map([...links.replacements].filter(([name]) => isWanted(name, links)))
 }
 
 /** Returns the statement's new text, or `undefined` to leave it out. */
