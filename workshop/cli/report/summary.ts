@@ -18,6 +18,7 @@ import {
   red,
   yellow,
   wrap,
+  formatWarning,
 } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, passes, splitOutcome, type TestOutcome } from "../../test-runner/run/outcome.ts"
 import { type TypeProblem, isRelevantTo } from "../../test-runner/compile/type-problems.ts"
@@ -53,7 +54,7 @@ export function formatResults(record: RunRecord, { rules, types, showsOutput }: 
   const failure = first ? formatFailure(first, outcome, rules) : formatRemarks(record)
   if (doesNotLoad(outcome)) return withGap([...failure, ...output])
 
-  const findings = describeFindings(record).flatMap((text) => `${yellow("!")} ${wrap(text, 2)}`.split("\n"))
+  const findings = describeFindings(record).flatMap((text) => formatWarning(text).split("\n"))
   const sections = [formatChanges(record), output, failure, [...findings, ...formatTypeErrors(record, types)]]
   return [...sections.flatMap(withGap), ...formatProgress(record)]
 }

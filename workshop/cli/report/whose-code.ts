@@ -7,7 +7,7 @@ import { projectsLeftOut } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
 import { type Stage, formatProjects, raftStages } from "../../course/stages.ts"
-import { cyan, dim, formatList, wrap, yellow } from "../../lib/text/style.ts"
+import { cyan, dim, formatList, formatWarning, wrap } from "../../lib/text/style.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import { optionalPartsOf } from "../../test-runner/compile/optional-parts.ts"
 import { canBuildOn, isStarted, wasDone } from "../../test-runner/progress/progress.ts"
@@ -37,7 +37,7 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
     await describeParts(stage, files),
   ].flat()
 
-  return [...warnings.map((text) => `${yellow("!")} ${wrap(text, 2)}`), ...notes.map((text) => dim(wrap(text, 0)))]
+  return [...warnings.map(formatWarning), ...notes.map((text) => dim(wrap(text, 0)))]
 }
 
 /**

@@ -39,6 +39,8 @@ export function wrap(text: string, indent: number, width = columns()): string {
   return lines.join("\n" + " ".repeat(indent))
 }
 
+export const formatWarning = (text: string): string => `${yellow("!")} ${wrap(text, 2)}`
+
 function visibleLength(text: string): number {
   return stripVTControlCharacters(text).length
 }

@@ -7,7 +7,7 @@ import { withCleanUp } from "../../lib/clean-up.ts"
 import { parseStage, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
-import { count, dim, green, icon, red, wrap, yellow, formatJson } from "../../lib/text/style.ts"
+import { count, dim, green, icon, red, formatWarning, wrap, formatJson } from "../../lib/text/style.ts"
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { writeCaughtBy } from "../verify/caught-by.ts"
 import { problemsIn } from "../verify/change-problems.ts"
@@ -98,7 +98,7 @@ function warnOfClashingVariants(jobs: readonly Job[], results: ReadonlyMap<Job, 
   for (const job of splitUp) {
     const problem = `${jobName(job)}: these variants pass alone but not together, which makes this command slow.`
     const advice = "To keep two of them apart, see docs/contributing/projects.md#the-variants"
-    print(`${yellow("!")} ` + wrap(`${problem} ${advice}`, 2))
+    print(formatWarning(`${problem} ${advice}`))
   }
 }
 

@@ -18,7 +18,7 @@ import type { CodeSource } from "./code-source.ts"
 import type { DeclaredExport } from "./declared-exports.ts"
 import type { StudentExport } from "./student-files.ts"
 import { formatList } from "../../lib/text/list.ts"
-import { wrap, yellow } from "../../lib/text/style.ts"
+import { formatWarning } from "../../lib/text/style.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
 
 /** An export of the reference solution that is used in place of a student's. */
@@ -90,7 +90,7 @@ export function toReplace(
  */
 export function formatReplacedWork(all: readonly Fallback[]): readonly string[] {
   const begun = all.filter(({ isBegun, language }) => isBegun && language === undefined)
-  return begun.length === 0 ? [] : [`${yellow("!")} ${wrap(`${describeBegun(begun)}.`, 2)}`]
+  return begun.length === 0 ? [] : [formatWarning(`${describeBegun(begun)}.`)]
 }
 
 /**

@@ -1,7 +1,7 @@
 /** What `search` and `simulate` have in common: how long they try, and what they say besides their verdict. */
 import type { Violation } from "../../../../projects/08-testing/contract.ts"
 import { print } from "../../../lib/text/output.ts"
-import { cyan, dim, icon, wrap, yellow } from "../../../lib/text/style.ts"
+import { cyan, dim, icon, formatWarning, wrap } from "../../../lib/text/style.ts"
 import { isEdgeCaseSeed, edgeCaseSeed } from "../../../raft/wrappers/edge-case-clusters.ts"
 import type { RaftOptions, ChosenRaft } from "../../../raft/under-test/choose.ts"
 import type { Program } from "../../../raft/program/index.ts"
@@ -48,7 +48,7 @@ export function announceEdgeCases({ allowsEdgeCases }: ChosenRaft, seed: number,
 }
 
 export function printWarning(text: string): void {
-  print(`${yellow("!")} ${wrap(text, 2)}`)
+  print(formatWarning(text))
 }
 
 /**

@@ -50,7 +50,7 @@ test("a student's whole work is exported as they wrote it, has correct types, an
 test("after project 7, npm start runs even project 11's servers, as the README says", async () => {
   writeFiles(clone.path, raftOnly)
   const exported = new Exported()
-  await clone.expectSuccess(`export ${exported.path} --project 11`, /6 files of yours.* 4 to 7 has not passed/)
+  await clone.expectSuccess(`export ${exported.path} --project 11`, /6 files of yours.* No pass .* 4 to 7\./)
   expect(exported.read("projects/10-the-system/engine.ts")).toMatch(/^.* reference solution/)
 
   const clusterFile = "projects/03-planning/given/cluster.json"
