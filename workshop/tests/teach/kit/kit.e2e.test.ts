@@ -324,7 +324,7 @@ describe("a release", () => {
     expect(student.read("README.md")).toBe("# My own notes\n")
     expect(commitsIn(student.path)).toHaveLength(1)
 
-    await student.expectSuccess("solution 4 --yes", "solutions/04-the-log/index.ts")
+    await student.expectSuccess("solution 4 --yes", /solutions\/04-the-log\/index\.ts.*reviews\/04-the-log\.md/)
     await student.expectSuccess("diff 4 --yes", "-// mine")
   })
 
@@ -357,7 +357,7 @@ test("a kit without suites or solutions explains that the instructor has them", 
   const path = join(scratch, "bare")
   await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-reference 1-2`, "")
   expect(filesIn("sealed", path)).toEqual([])
-  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light", "python"])
+  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light", "python", "reviews"])
 
   const student = new Repository(path)
   expect(student.read("README.md")).toMatch(/runs them on what you push/)

@@ -64,3 +64,8 @@ test("the results that release 6.0 saved still give the step and the file", asyn
 
   await clone.expectSuccess("", `You stopped at step 3, in ${log}. Next: npx workshop test 4`)
 })
+
+test("a finished project leads to its review", async () => {
+  clone.solve("04-the-log")
+  await clone.expectSuccess("test 4", /Project 4 is done.*solutions\/reviews\/04-the-log\.md/)
+})
