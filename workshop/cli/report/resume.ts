@@ -10,7 +10,7 @@ import { bold, clip, count, cyan, dim, formatList, wrap } from "../../lib/text/s
 import { stageAfter } from "../../test-runner/progress/progress.ts"
 import { filesChangedSince, savedResult, type ShownFailure } from "../../test-runner/progress/saved-results.ts"
 import type { StoppingPoint } from "../../test-runner/diagnosis/stopping-point.ts"
-import { whereExperimentIs } from "./experiments.ts"
+import { isDiscovered, whereExperimentIs } from "./experiments.ts"
 import { formatHowToSkip } from "./own-server.ts"
 import { scopeOfGroup } from "./scope.ts"
 
@@ -30,8 +30,10 @@ export function formatHowToResume(stage: Stage, point: StoppingPoint): string {
   const isCurrent = result?.fingerprint === "" ? !result.isEdited && changed.length === 0 : result?.stale === false
   if (isCurrent && result?.shownFailure) {
     lines.push(...formatTask(stage, result.shownFailure), `      with ${command}`)
+  } else if (point.kind === "open" && point.step && isDiscovered(point.step)) {
+    lines.push(`Next: the experiment at ${whereExperimentIs(point.step)}`, `      and then ${command}`)
   } else if (kit?.suites === false) {
-    lines.push(`Next: go on with ${cyan((point.step ?? readSpec(stage)).path)}`)
+    lines.push("Next: go on with the lesson.")
   } else {
     lines.push(`Next: ${command} ${dim("shows your progress")}`)
   }
@@ -48,7 +50,7 @@ function describePoint(stage: Stage, { kind, step, file = `${workingFolderOf(sta
     case "does not load":
       return `Your last test run could not load ${file}.`
     case "failed":
-      return `You stopped at ${stepName}, in ${file}.`
+      return `Your last test run got as far as ${stepName}, in ${file}.`
     case "open":
       return `Your next tests to pass are those of ${stepName}, in ${file}.`
     case "nothing open":

@@ -98,10 +98,14 @@ export function lastEditedFile(stage: Stage): string | undefined {
   return nonTypeScriptSourceOf(stage) ?? newestFirst[0]
 }
 
+export function lastEditedStage(): Stage | undefined {
+  const started = stagesOnRoute().filter((stage) => isStarted(stage))
+  return started.toSorted((a, b) => editedAt(a) - editedAt(b)).at(-1)
+}
+
 /** The project to work on: the one that was edited last, until it is done. */
 export function currentStage(): Stage | undefined {
-  const started = stagesOnRoute().filter((stage) => isStarted(stage))
-  const latest = started.toSorted((a, b) => editedAt(a) - editedAt(b)).at(-1)
+  const latest = lastEditedStage()
   return latest && isInProgress(latest) ? latest : stageAfter(latest)
 }
 

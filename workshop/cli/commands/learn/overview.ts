@@ -5,7 +5,13 @@ import { isComplete, splitRequired, formatProgress } from "../../../course/requi
 import { chosenRoute, skippedProjects, stagesOnRoute } from "../../../course/routes.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { savedResult } from "../../../test-runner/progress/saved-results.ts"
-import { currentStage, hasStartedNothing, isDone, isStarted } from "../../../test-runner/progress/progress.ts"
+import {
+  currentStage,
+  hasStartedNothing,
+  isDone,
+  isStarted,
+  lastEditedStage,
+} from "../../../test-runner/progress/progress.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { languageFor } from "../../../test-runner/progress/language.ts"
 import { formatChallengesWon } from "../../report/challenges.ts"
@@ -15,7 +21,7 @@ import { bold, cyan, dim, formatList, green, icon, wrap, yellow } from "../../..
 import { daysOfStep, daysPage, eveningsPage, pageOfDay } from "../../../course/days.ts"
 import { findStoppingPoint, type StoppingPoint } from "../../../test-runner/diagnosis/stopping-point.ts"
 import { formatHowToResume } from "../../report/resume.ts"
-import { ownServer } from "../../../course/exercises.ts"
+import { reviewOf } from "../../../course/reviews.ts"
 import { formatOwnServerOffer, isOwnServerDue } from "../../report/own-server.ts"
 
 /** The width of the overview's left column. */
@@ -31,7 +37,7 @@ export function overview(): string {
   const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current, skipped.includes(stage)))
   const point = current && isStarted(current) ? findStoppingPoint(current) : undefined
   const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
-  const footer = ["", formatNextStep(current, point), "", ...formatPlan(current, point), ...formatSuggestions()]
+  const footer = ["", formatNextStep(current, point), "", ...formatPages(current, point), ...formatSuggestions()]
 
   const whole = ["", title, "", ...rows, ...footer].join("\n")
   const fits = !process.stdout.isTTY || whole.split("\n").length < (process.stdout.rows || Infinity)
@@ -75,18 +81,39 @@ function withoutUnstarted(lines: readonly string[], current: Stage | undefined):
 
 const formatSuggestion = (question: string, answer: string): string => `${question.padEnd(labelWidth)} ${answer}`
 
-/** Points to the page of the student's day. Only the evenings cover "Raft first", and the projects after day 4. */
-function formatPlan(current: Stage | undefined, point: StoppingPoint | undefined): readonly string[] {
+/** The pages to go on with: the review of a project that has just been finished, the lesson, and the timetable. */
+function formatPages(current: Stage | undefined, point: StoppingPoint | undefined): readonly string[] {
   if (!current) return []
 
-  const evenings = cyan(eveningsPage)
-  const followsDays = chosenRoute() !== "raft-first" && current.days.length > 0
-  if (!followsDays) return [formatSuggestion("A plan for your evenings:", evenings)]
-  if (hasStartedNothing()) return [formatSuggestion("Five days, or evenings?", `${cyan(daysPage)} or ${evenings}`)]
+  const lastEdited = lastEditedStage()
+  const finished = lastEdited === current ? undefined : lastEdited
+  const review = finished && reviewOf(finished)
+  const lesson = point && (point.step ?? readSpec(current)).path
 
-  const stage = isOwnServerDue(current) ? ownServer.stage : current
-  const days = daysOfStep(stage, point ? point.step?.numberedStep : "1")
-  return days.map((day) => formatSuggestion(`The plan for day ${day}:`, cyan(pageOfDay(day))))
+  const lines: string[] = []
+  if (review) lines.push(formatSuggestion(`The review of project ${finished.n}:`, cyan(review)))
+  if (lesson) lines.push(formatSuggestion("The lesson:", cyan(lesson)))
+
+  const days = daysOfStep(current, point ? point.step?.numberedStep : "1")
+  return [...lines, ...formatTimetable(days, finished?.days.at(-1))]
+}
+
+/**
+ * Points to the page of the student's day. Only the evenings cover "Raft first", and the projects after day 4.
+ * @param dayOfFinished  the day of a project that has just been finished. A day goes on after its last test has passed
+ */
+function formatTimetable(days: readonly number[], dayOfFinished: number | undefined): readonly string[] {
+  const evenings = formatSuggestion("A plan for your evenings:", cyan(eveningsPage))
+  if (chosenRoute() === "raft-first") return [evenings]
+  if (hasStartedNothing()) {
+    return [formatSuggestion("Five days, or evenings?", `${cyan(daysPage)} or ${cyan(eveningsPage)}`)]
+  }
+
+  const plans = days.map((day) => formatSuggestion(`The plan for day ${day}:`, cyan(pageOfDay(day))))
+  const ahead = plans.length > 0 ? plans : [evenings]
+  if (dayOfFinished === undefined || days.includes(dayOfFinished)) return ahead
+
+  return [formatSuggestion(`The rest of day ${dayOfFinished}:`, cyan(pageOfDay(dayOfFinished))), ...ahead]
 }
 
 /**

@@ -13,7 +13,7 @@ test("the overview leads to the page of the day, or to the evenings where the da
   edit("projects/06-consensus/commitment.ts")
   await clone.expectSuccess("", /▶ 6 Consensus days 2–3 .* docs\/learn\/days\/day-2\.md Read it/)
   edit("projects/06-consensus/service.ts")
-  await clone.expectSuccess("", /service\.ts\. .* begins with step 5\. .* progress The plan for day 3/)
+  await clone.expectSuccess("", /service\.ts\. .* begins with step 5\. .*README\.md The plan for day 3/)
 
   await clone.workshop("start", "--route", "raft-first")
   expect(await clone.expectSuccess("", "docs/learn/evenings.md")).not.toContain("docs/learn/days")
@@ -22,7 +22,7 @@ test("the overview leads to the page of the day, or to the evenings where the da
 test("after an edit, a failure keeps its step and file, but not its line", async () => {
   edit(log)
   await clone.workshop("test", "4a")
-  await clone.expectSuccess("", /You stopped at step 1, .* 4a\.1 .*index\.ts:\d+/)
+  await clone.expectSuccess("", /got as far as step 1, .* 4a\.1 .*index\.ts:\d+/)
 
   edit(log)
   const out = await clone.expectSuccess("", `step 1, in ${log}. Since your last test run, that file has changed.`)
@@ -43,7 +43,7 @@ test("after a group has passed, the next step is named, unless the files do not 
 test("a student who turns to another chapter is not sent back to the last failure", async () => {
   edit("projects/11-the-rest-of-raft/backtracking.ts")
   await clone.workshop("test", "11b.1")
-  await clone.expectSuccess("", "You stopped at step 1 of 2-backtracking.md")
+  await clone.expectSuccess("", "got as far as step 1 of 2-backtracking.md")
 
   edit("projects/11-the-rest-of-raft/reads.ts")
   await clone.expectSuccess("", /step 1 of 5-reads\.md, in \S+\/reads\.ts\. .* test 11e --watch/)
@@ -62,10 +62,11 @@ test("the results that release 6.0 saved still give the step and the file", asyn
   clone.write(".workshop/memory.json", JSON.stringify({ results: { 4: result } }))
   edit(log)
 
-  await clone.expectSuccess("", `You stopped at step 3, in ${log}. Next: npx workshop test 4`)
+  await clone.expectSuccess("", `got as far as step 3, in ${log}. Next: npx workshop test 4`)
 })
 
-test("a finished project leads to its review", async () => {
+test("a finished project leads to its review, and to the rest of its day", async () => {
   clone.solve("04-the-log")
   await clone.expectSuccess("test 4", /Project 4 is done.*solutions\/reviews\/04-the-log\.md/)
+  await clone.expectSuccess("", /reviews\/04-the-log\.md The rest of day 1: .* The plan for day 2:/)
 })
