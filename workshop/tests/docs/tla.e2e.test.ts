@@ -9,28 +9,44 @@ import type { CrossingEvent } from "../../../projects/02-traffic-light/contract.
 import { initial, lights, step, type CrossingState } from "../../../solutions/02-traffic-light/crossing.ts"
 import { root } from "../../lib/root.ts"
 import { findDifference } from "../../../docs/tla/find-difference.ts"
-import { applyEdits } from "../../test-runner/suite/mutants.ts"
+import { applyEdits, type Edit } from "../../test-runner/suite/mutants.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { runExample } from "./examples.ts"
 
 const read = (file: string): string => readFileSync(join(root, "docs/tla", file), "utf8")
 
-const page = read("README.md")
+/** Runs the first `quint run` that a page shows, on a changed copy of its specification. */
+async function runChanged(page: string, edits: readonly Edit[], moreInvariants = ""): Promise<string> {
+  const [, file = "", options = ""] = /npx quint run docs\/tla\/(\S+) (.*)/.exec(page) ?? []
+  const folder = makeFolder({ [file]: applyEdits(read(file), edits, file) })
+
+  const { printed } = await runExample(`npx quint run "${join(folder, file)}" ${options} ${moreInvariants}`, root)
+  return printed
+}
 
 test.for([
-  { find: '.set(Moving, "red")', replace: "", verdict: "❌ Safe" },
-  { find: "a.exclude(Set(Other(Moving)))", replace: "a", verdict: "No violation found" },
-  { find: 'if (light.get(d) == "green") asked else', replace: "", verdict: "No violation found" },
-])("after the page's change to $find, its command says $verdict", async ({ verdict, ...edit }) => {
-  expect(page).toContain(`\`${edit.find}\``)
-  const changed = applyEdits(read("TrafficLight.qnt"), [edit], "TrafficLight.qnt")
-  const folder = makeFolder({ "TrafficLight.qnt": changed })
+  { find: '.set(Moving, "red")', replace: "", broken: "Safe" },
+  { find: "a.exclude(Set(Other(Moving)))", replace: "a", broken: "Served" },
+  { find: 'if (light.get(d) == "green") asked else', replace: "", broken: "Served" },
+])("the page's change to $find in the traffic light breaks $broken", async ({ broken, ...change }) => {
+  const page = read("README.md")
+  expect(page).toContain(change.find)
 
-  const [command = ""] = /npx quint run .*/.exec(page) ?? []
-  const onChangedFile = command.replace("docs/tla/TrafficLight.qnt", `"${join(folder, "TrafficLight.qnt")}"`)
-  const { printed } = await runExample(onChangedFile, root)
+  const [served = ""] = /^val Served = .*/m.exec(page) ?? []
+  const addServed = { find: "val OneMoves", replace: `${served}\nval OneMoves` }
+  const printed = await runChanged(page, [change, addServed], "Served")
 
-  expect(printed).toContain(verdict)
+  expect(printed.match(/(?<=❌ )\w+/g)).toEqual([broken])
+})
+
+test.for([
+  { find: "Set(Nobody, r.from).contains(votedFor.get(i)),", verdict: "❌ ElectionSafety" },
+  { find: "TermAt(log.get(i), n) == currentTerm.get(i),", verdict: "No violation found" },
+])("without $find in Raft, the page's command says $verdict", async ({ find, verdict }) => {
+  const page = read("raft.md")
+  expect(page).toContain(find)
+
+  expect(await runChanged(page, [{ find, replace: "" }])).toContain(verdict)
 })
 
 test("the first difference between a crossing and its specification is reported", () => {
