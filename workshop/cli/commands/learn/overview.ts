@@ -94,13 +94,15 @@ function formatPages(current: Stage | undefined, point: StoppingPoint | undefine
   if (review) lines.push(formatSuggestion(`The review of project ${finished.n}:`, cyan(review)))
   if (lesson) lines.push(formatSuggestion("The lesson:", cyan(lesson)))
 
-  const days = daysOfStep(current, point ? point.step?.numberedStep : "1")
-  return [...lines, ...formatTimetable(days, finished?.days.at(-1))]
+  const step = point ? point.step?.numberedStep : "1"
+  const beginsSecondDay = Number(step) === current.firstStepOfSecondDay
+  const dayOfFinished = beginsSecondDay ? current.days[0] : finished?.days.at(-1)
+  return [...lines, ...formatTimetable(daysOfStep(current, step), dayOfFinished)]
 }
 
 /**
  * Points to the page of the student's day. Only the evenings cover "Raft first", and the projects after day 4.
- * @param dayOfFinished  the day of a project that has just been finished. A day goes on after its last test has passed
+ * @param dayOfFinished  the day of the work that has just been finished. A day goes on after its last test has passed
  */
 function formatTimetable(days: readonly number[], dayOfFinished: number | undefined): readonly string[] {
   const evenings = formatSuggestion("A plan for your evenings:", cyan(eveningsPage))

@@ -253,7 +253,8 @@ function reasonsForCommit(leader: RaftNode): readonly Reason[] {
   if (onMajority <= commitIndex) return [reason(6, [1], `So far, ${copies}, and a majority is ${majorityOf(leader)}.`)]
   if (entry.term === currentTerm) {
     const later = index < lastIndex(log) ? ` The next entry is known to be on only ${holdersOf(index + 1).length}.` : ""
-    return [reason(6, [1], `Now ${copies}, a majority, and it is from ${id}'s own term.${later}`)]
+    // Students read this long before they discover rule 9, so the entry's term is mentioned only where it matters.
+    return [reason(6, [1], `Now ${copies}, a majority.${later}`)]
   }
 
   const text = `A majority has ${nameCommand(entry.command)}, but that entry is from term ${entry.term}, and ${id} leads term ${currentTerm}. A leader counts only the copies of entries from its own term.`

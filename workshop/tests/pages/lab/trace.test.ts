@@ -39,6 +39,23 @@ test("every step of every scene says what has happened and why, and cites rules 
   }
 })
 
+const shownBeforeProject6 = [
+  "replicated-log",
+  "conflict",
+  "figure-7",
+  "guess-and-fact",
+  "lost-entry",
+  "late-refusal",
+  "late-answer",
+]
+
+test.for(shownBeforeProject6)("the scene %s does not give away the rule that prevents Figure 8", (name) => {
+  const states = runs.get(name) ?? expect.fail("no such scene")
+  const reasons = states.slice(1).flatMap((_, i) => explainStep(states, i + 1).reasons)
+
+  expect(reasons.filter(({ project, text }) => project === 6 && text.includes("own term"))).toEqual([])
+})
+
 test("the trace has a line for each election, command, commit and fault, and idle heartbeats are folded", () => {
   const lines = sectionsOf(failover, [], []).map((section) => describeSection(failover, section))
 

@@ -13,7 +13,10 @@ test("the overview leads to the page of the day, or to the evenings where the da
   edit("projects/06-consensus/commitment.ts")
   await clone.expectSuccess("", /▶ 6 Consensus days 2–3 .* docs\/learn\/days\/day-2\.md Read it/)
   edit("projects/06-consensus/service.ts")
-  await clone.expectSuccess("", /service\.ts\. .* begins with step 5\. .*README\.md The plan for day 3/)
+  await clone.expectSuccess(
+    "",
+    /service\.ts\. .* begins with step 5\. .*README\.md The rest of day 2: .* The plan for day 3/,
+  )
 
   await clone.workshop("start", "--route", "raft-first")
   expect(await clone.expectSuccess("", "docs/learn/evenings.md")).not.toContain("docs/learn/days")
