@@ -20,7 +20,6 @@ import { labFiles } from "../../../pages/lab/lab-files.ts"
 import { newScene } from "../../../raft/scenes/scene.ts"
 import { Repository, SharedClone, Terminal } from "../../helpers/clone.ts"
 import { expectBookToWork, expectMissingGameToBeExplained } from "../../pages/book/in-a-kit.ts"
-import { bookSources } from "../../../pages/book/sources.ts"
 import { linkProblems } from "../../docs/links.ts"
 import { documents } from "../../../pages/book/pages.ts"
 import { tickets } from "../../../../tests/09-simulation/support/tickets.ts"
@@ -326,17 +325,6 @@ describe("a release", () => {
 
     await student.expectSuccess("solution 4 --yes", /solutions\/04-the-log\/index\.ts.*reviews\/04-the-log\.md/)
     await student.expectSuccess("diff 4 --yes", "-// mine")
-  })
-
-  test("adds the project's review to the book, with no link to what the kit lacks", async () => {
-    const student = newStudent()
-    const reviewsInBook = () => [...bookSources(student.path).keys()].filter((path) => path.includes("/reviews/"))
-    expect(reviewsInBook()).toEqual([])
-
-    await instructor.expectSuccess(`kit ${student.path} --with-reference 5`, "project 5")
-
-    expect(reviewsInBook()).toEqual(["solutions/reviews/05-log-replication.md"])
-    expect(linkProblems(documents(student.path), student.path)).toEqual([])
   })
 
   test("reports a solution that was already released, and does not overwrite other files", async () => {

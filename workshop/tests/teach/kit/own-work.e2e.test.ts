@@ -1,9 +1,12 @@
-/** A student's own tests and their export in a kit. These kits have no suites, which take long to seal. */
+/** A student's own tests, export and reviews in a kit. These kits have no suites, which take long to seal. */
 import { mkdtempSync, realpathSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { writeFiles } from "../../../lib/files.ts"
+import { documents } from "../../../pages/book/pages.ts"
+import { bookSources } from "../../../pages/book/sources.ts"
+import { linkProblems } from "../../docs/links.ts"
 import { Repository, SharedClone, runToEnd } from "../../helpers/clone.ts"
 import { Exported } from "../../helpers/exported.ts"
 import { studentProjectFiles } from "../../helpers/student-work.ts"
@@ -49,4 +52,15 @@ test("a kit without solutions does not export the stubs in their place", async (
     `export ${new Exported().path}`,
     /waiting for your instructor.* project 3: .*parseCluster/,
   )
+})
+
+test("a release adds the project's review to the book, with no link to what the kit lacks", async () => {
+  const student = await studentIn("--without tests,solutions")
+  const reviewsInBook = () => [...bookSources(student.path).keys()].filter((path) => path.includes("/reviews/"))
+  expect(reviewsInBook()).toEqual([])
+
+  await instructor.expectSuccess(`kit ${student.path} --with-reference 5`, "project 5")
+
+  expect(reviewsInBook()).toEqual(["solutions/reviews/05-log-replication.md"])
+  expect(linkProblems(documents(student.path), student.path)).toEqual([])
 })
