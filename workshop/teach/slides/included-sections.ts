@@ -13,14 +13,16 @@ const foldedAnswer = /^(?<indentation> *)<details><summary>Answer<\/summary>\n(?
  * Replaces each link such as `[Votes](votes.md#the-exercise "include")` with the text below that `##` heading. The
  * section's folded answers go to the end of the speaker notes.
  * @param folder  the folder of the slide's deck, relative to the root
- * @throws UsageError if the page has no such heading
+ * @throws UsageError if the page has no such heading, or the section folds something other than an answer
  */
 export function withIncludedSections(slide: string, folder: string): string {
   const whole = replaceLinks(slide, ({ source, target, anchor }) => {
     if (!source.endsWith(' "include")')) return source
 
     const path = posix.join(folder, target)
-    return moveLinks(readSection(path, anchor), posix.dirname(path), folder)
+    const section = readSection(path, anchor)
+    requireOnlyAnswersFolded(section, path + anchor)
+    return moveLinks(section, posix.dirname(path), folder)
   })
 
   return moveAnswersToNotes(whole)
@@ -34,6 +36,14 @@ function readSection(path: string, anchor: string): string {
     if (`#${anchorOf(heading)}` === anchor) return lines.join("\n").trim()
   }
   throw new UsageError(`a slide includes ${path}${anchor}, but that page has no such ## heading: correct the link`)
+}
+
+/** Any other fold would stay on the slide, and be published even without the notes. */
+function requireOnlyAnswersFolded(section: string, location: string): void {
+  if (!section.replace(foldedAnswer, "").includes("<details")) return
+  throw new UsageError(
+    `a slide includes ${location}, so begin each fold there with the line <details><summary>Answer</summary>`,
+  )
 }
 
 /** Rewrites the relative links of a text that moves from one folder to another. */
