@@ -17,7 +17,7 @@ const schedulesPerCluster = 1_000
  */
 export async function together(path: string): Promise<void> {
   requireSandbox("together")
-  const work = findSubmissions(path).work.filter(({ doubt }) => doubt !== "never pushed")
+  const work = findSubmissions(path).work.filter(({ doubt }) => doubt !== "never pushed" && doubt !== "other branch")
 
   const clusters: Cluster[] = []
   const add = (cluster: Cluster): void => {

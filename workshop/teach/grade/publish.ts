@@ -35,6 +35,7 @@ export function publish(
     if (gradebook.projects.length + gradebook.exams.length > 0) {
       for (const file of [courseFiles.settings, courseFiles.roster]) store.keepVersionOf(file, Date.now())
     }
+    store.addMemberships([...gradebook.authors.aliases.unrecorded.values()], Date.now())
     changes.push(...writeOut(outFolderOf(folder), gradebook, options))
 
     if (attempt === maxAttempts || stateOf(folder, store) === before) return { gradebook, changes }

@@ -66,6 +66,12 @@ export const hasMoodleId = ({ id }: Person): boolean => id?.startsWith(moodleId(
  */
 export const foldCase = (text: string): string => text.normalize().toUpperCase().toLowerCase()
 
+/** Whether `words` occur in a name by themselves: `ben` does in `raft-ben`, but not in `reuben` or `ben.li`. */
+export function hasWords(name: string, words: string): boolean {
+  const spaced = (text: string): string => ` ${foldCase(text).replace(/[^\p{L}\p{M}\p{N}.]+/gu, " ")} `
+  return spaced(name).includes(spaced(words))
+}
+
 /** The longest name for a student's folder. A character takes up to 4 bytes, and file systems allow 255 bytes. */
 const maxNameCharacters = 60
 const forbiddenInNames = /[/\\:*?"<>|\p{Cc}\p{Surrogate}]|^[. ]|[. ]$/gu

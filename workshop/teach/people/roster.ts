@@ -3,9 +3,10 @@
  * finds the student who is meant. If that could be two students, it finds nobody, since a score must never go to the
  * wrong person.
  */
+import { memoize } from "../../lib/memoize.ts"
 import { formatCsv } from "../csv.ts"
 import type { ClassList } from "./class-list.ts"
-import { foldCase, formatPerson, hasMoodleId, takeName, type Person } from "./person.ts"
+import { foldCase, formatPerson, hasMoodleId, hasWords, takeName, type Person } from "./person.ts"
 
 /** A person who is on the roster. There is one object for each, so students can be compared with `===`. */
 export interface Student extends Person {
@@ -19,20 +20,27 @@ export class Roster {
   readonly students: readonly Student[]
   /** The names of the columns in the roster's file. */
   readonly heading: readonly string[]
+  readonly classList: ClassList
 
   readonly #byEmail = new Index()
   readonly #byId = new Index()
   readonly #byName = new Index()
+  readonly #logins = new Map<Student, readonly string[]>()
 
   constructor({ heading, rows }: ClassList) {
     const taken = new Set<string>()
 
     this.heading = heading
+    this.classList = { heading, rows }
     this.students = rows.map(({ person, otherIds, cells }) => {
       const student = { ...person, cells, folderName: takeName(person, taken) }
       this.#byEmail.add(student, [person.email])
       this.#byId.add(student, [person.id, ...otherIds])
       this.#byName.add(student, [withFirstNameFirst(person.student), formatPerson(person)])
+
+      // A number is no login, or `project-4.zip` would be student 4's.
+      const logins = [person.email?.split("@")[0], person.id, ...otherIds].flatMap((text) => text ?? [])
+      this.#logins.set(student, logins.filter(hasLetter))
       return student
     })
   }
@@ -65,6 +73,22 @@ export class Roster {
     const student = hasNamesake ? undefined : onlyOne(byName)
     return student && !emailsDiffer(author, student) && !idsDiffer(author, student) ? student : undefined
   }
+
+  /**
+   * Returns the students whose address or login is a part of a name, such as `ben@example.edu_1_handin` or `raft-ben`.
+   * An address must match in full, since `ben@elsewhere.org` is somebody else.
+   */
+  readonly mentionedIn = memoize((name: string): readonly Student[] => {
+    if (name.includes("@")) return this.students.filter(({ email }) => email !== null && hasAddress(name, email))
+    return this.students.filter((student) => this.#logins.get(student)?.some((login) => hasWords(name, login)))
+  })
+}
+
+const hasLetter = (text: string): boolean => /\p{L}/u.test(text)
+
+function hasAddress(name: string, email: string): boolean {
+  const [before = "", after] = foldCase(name).split(foldCase(email))
+  return after !== undefined && /(^|[\s_(-])$/.test(before) && /^($|[\s_)-])/.test(after)
 }
 
 /** Finds students by a text, without regard to its case. */

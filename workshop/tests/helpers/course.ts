@@ -2,6 +2,7 @@
 import { join } from "node:path"
 import type { Collection, Entry, ExamMarking, Result } from "../../teach/grade/facts/facts.ts"
 import { computeGradebook, type Gradebook } from "../../teach/grade/score/gradebook.ts"
+import { cellOf } from "../../teach/grade/score/outcome.ts"
 import { nothingPrivate } from "../../teach/grade/settings/private.ts"
 import { parseSettings } from "../../teach/grade/settings/settings.ts"
 import { readClassList } from "../../teach/people/class-list.ts"
@@ -59,12 +60,13 @@ export function gradebookOf(madeUp: MadeUpCourse): Gradebook {
     return results[submission] ?? (Number.isNaN(passing) ? [] : [resultWith(passing)])
   }
 
-  return computeGradebook(course, new Roster(classList), { collections, markings, resultsOf })
+  const withoutFiles = { memberships: [], worksheets: [], filesOf: () => undefined, pathOfUpload: () => undefined }
+  return computeGradebook(course, new Roster(classList), { collections, markings, resultsOf, ...withoutFiles })
 }
 
 /** Each student's total, in the roster's order. */
-export function totalsOf(madeUp: MadeUpCourse): readonly (number | "pending")[] {
-  return gradebookOf(madeUp).rows.map(({ total }) => total ?? "pending")
+export function totalsOf(madeUp: MadeUpCourse): readonly (number | string)[] {
+  return gradebookOf(madeUp).rows.map(({ total }) => cellOf(total.outcome))
 }
 
 /** The gradebook of a class of one, and that student's row, from what the tests did in each project. */

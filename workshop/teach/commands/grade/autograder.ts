@@ -3,7 +3,9 @@ import { existsSync, rmSync } from "node:fs"
 import { basename } from "node:path"
 import { writeAtomically } from "#host/files"
 import { readIdentity, toClassroom50 } from "../../grade/autograder/classroom50.ts"
-import { gradeOne } from "../../grade/autograder/grade-one.ts"
+import { gradeOne } from "../../grade/grade-one.ts"
+import { startGraders } from "../../grade/run/graders.ts"
+import { withCleanUp } from "../../../lib/clean-up.ts"
 import { toGradescope } from "../../grade/autograder/gradescope-results.ts"
 import { autograderMetadata, findInAutograder } from "../../grade/collect/gradescope.ts"
 import type { FoundWork } from "../../grade/collect/source.ts"
@@ -24,8 +26,8 @@ export interface AutograderOptions {
 }
 
 /**
- * Writes the platform's file, and prints the student's feedback. If there is no score, it writes no file, so that the
- * platform shows an error and not 0 points.
+ * Writes the platform's file, and prints the student's feedback. If there is no score, the platform gets none, so that
+ * it shows an error and not 0 points.
  * @param projects  by default, all that the course has
  */
 export async function gradeInAutograder(
@@ -49,17 +51,20 @@ export async function gradeInAutograder(
   if (otherSuites !== undefined) throw new UsageError(otherSuites)
 
   try {
-    const gradebook = await gradeOne(course, work, wanted)
-    const [row] = gradebook.rows // a pair's rows are the same
-    if (!row) return false
+    const { gradebook, row } = await withCleanUp(async (after) =>
+      gradeOne(course, await startGraders(course, after), work, wanted),
+    )
+    print(formatFeedback(gradebook, row))
+
+    // Classroom 50's file must have a number, while Gradescope's can at least tell the student what to repair.
+    const isPending = row.total.outcome.kind === "pending"
+    if (identity && isPending) return false
 
     const result = identity
       ? toClassroom50(identity, row.projects, settings.bonusPercent, new Date())
       : toGradescope(gradebook, row, work.countedBefore ?? [])
     writeAtomically(file, formatJson(result))
-
-    print(formatFeedback(gradebook, row))
-    return true
+    return !isPending
   } catch (error) {
     if (!(error instanceof NotGraded)) throw error
     process.stderr.write(`This submission could not be graded: ${error.message}\n`)

@@ -7,12 +7,13 @@ import { resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import { collect, type Collected } from "../../grade/collect/collect.ts"
 import { findSubmissions } from "../../grade/collect/find-submissions.ts"
-import type { Source } from "../../grade/collect/source.ts"
+import type { IsStudent, Source } from "../../grade/collect/source.ts"
 import { FactStore } from "../../grade/facts/fact-store.ts"
+import type { Entry } from "../../grade/facts/facts.ts"
 import { describeProblems } from "../../grade/out/open-questions.ts"
 import { decisionsIn, publish, readGradebook } from "../../grade/publish.ts"
 import type { Shard } from "../../grade/run/run-missing.ts"
-import { isCourse, openCourse } from "../../grade/settings/course-folder.ts"
+import { isCourse, openCourse, readRoster } from "../../grade/settings/course-folder.ts"
 import { requireProjects } from "../../grade/settings/settings.ts"
 import { formatProjects, parseStages, type Stage } from "../../../course/stages.ts"
 import { print } from "../../../lib/text/output.ts"
@@ -24,6 +25,7 @@ import { printHistory } from "./history.ts"
 import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
 import { runSuites } from "./run-suites.ts"
 import { printCollected, printQuestion, printSummary, type AddedCollection } from "./summary.ts"
+import { gradeWithoutCourse } from "./without-course.ts"
 
 /** None of these changes a score. Whatever can is in `course.yaml`. */
 interface GradeOptions extends AutograderOptions {
@@ -41,8 +43,30 @@ interface Request {
   readonly projects: readonly Stage[]
 }
 
-/** @returns whether every score is known, or with `--shard` and `--no-run`, whether that part of the work is done */
+/**
+ * @param options  `course` is `false` after `--no-course`
+ * @returns whether no score is pending, or with `--shard` and `--no-run`, whether that part of the work is done
+ */
 export async function grade(
+  path: string | undefined,
+  projects: string | undefined,
+  { course, ...options }: Omit<GradeOptions, "course"> & { readonly course: string | false },
+): Promise<boolean> {
+  if (course !== false) return await gradeInCourse(path, projects, { ...options, course })
+
+  const { jobs = availableParallelism(), run, shard, watch, history, gradescope, classroom50 } = options
+  const needsCourse = !run || (shard ?? watch ?? history ?? gradescope ?? classroom50) !== undefined
+  if (path === undefined || projects === undefined || needsCourse) {
+    throw new UsageError(
+      "--no-course: expected a source, projects and no other option but --jobs, as in: npx workshop grade ../class 4 --no-course",
+    )
+  }
+
+  requireSandbox("grade")
+  return await gradeWithoutCourse(path, parseStages(projects), jobs)
+}
+
+async function gradeInCourse(
   path: string | undefined,
   projects: string | undefined,
   options: GradeOptions,
@@ -92,18 +116,35 @@ function lookAt({ path, projects }: Request, folder: string): Look {
 
   // The time is taken first. What the look does not find was then missing at this time too.
   const time = Date.now()
-  return { ...findSubmissions(path), time }
+  return { ...findSubmissions(path, { isStudent: isStudentIn(folder) }), time }
+}
+
+function isStudentIn(folder: string): IsStudent {
+  const roster = readRoster(folder)
+  const aliases = isCourse(folder) ? Object.keys(openCourse(folder).settings.aliases) : []
+  return (name) => aliases.includes(name) || roster.named(name).length > 0 || roster.mentionedIn(name).length > 0
+}
+
+/** A source is probably the wrong one if it has no work that we can read, and nothing else from a student. */
+function requireWork({ path, projects }: Request, collected: readonly Collected[], isStudent: IsStudent): void {
+  const isOfStudent = ({ authors }: Entry): boolean =>
+    authors.some(({ student, id }) => id !== null || isStudent(student))
+  const isWork = (entry: Entry): boolean =>
+    entry.submission !== null && (entry.unreadable === undefined || isOfStudent(entry))
+
+  const absent = projects.filter((_, i) => !collected[i]?.collection.entries.some(isWork))
+  if (absent.length === 0) return
+
+  const [reason] = collected
+    .flatMap(({ collection }) => collection.entries)
+    .flatMap(({ unreadable }) => unreadable ?? [])
+  const example = reason === undefined ? "" : `\nFor example, ${reason}`
+  throw new UsageError(`${path}: no work on ${formatProjects(absent)} was found, so nothing was collected${example}`)
 }
 
 function collectInto(folder: string, { path, projects }: Request, look: Look): void {
   const collected = collect(look, projects, { source: path, time: look.time })
-
-  const absent = projects.filter((_, i) => collected[i]?.submissions.size === 0)
-  if (absent.length > 0) {
-    const [remark] = collected.flatMap(({ collection }) => collection.entries).flatMap(({ remarks }) => remarks)
-    const example = remark === undefined ? "" : `\nFor example, ${remark}`
-    throw new UsageError(`${path}: nobody has handed in ${formatProjects(absent)}, so nothing was collected${example}`)
-  }
+  requireWork({ path, projects }, collected, isStudentIn(folder))
 
   createCourseIfMissing(folder)
   const authors = look.work.flatMap((work) => work.authors)
@@ -114,10 +155,11 @@ function collectInto(folder: string, { path, projects }: Request, look: Look): v
 
 function addToCourse(folder: string, collected: readonly Collected[]): readonly AddedCollection[] {
   const store = new FactStore(folder)
-  return collected.map(({ collection, submissions }) => ({
-    collection,
-    added: store.addCollection(collection, submissions),
-  }))
+
+  return collected.map(({ collection, submissions, uploads }) => {
+    store.addUploads(uploads)
+    return { collection, added: store.addCollection(collection, submissions) }
+  })
 }
 
 /** @param first  the projects to run first, so that two assistants who collect different ones do not run the same */

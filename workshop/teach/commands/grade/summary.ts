@@ -1,11 +1,11 @@
-/** What `workshop grade` prints. It stays short for a class of any size, and leaves the details to the report. */
+/** What `workshop grade` prints. It names everybody who needs a decision, and leaves the rest to the report. */
 import { existsSync, readdirSync } from "node:fs"
 import { join } from "node:path"
-import { formatAuthors, type Source } from "../../grade/collect/source.ts"
+import type { Source } from "../../grade/collect/source.ts"
 import type { Collection } from "../../grade/facts/facts.ts"
 import { changesFile, type ScoreChange } from "../../grade/out/changes.ts"
 import { isForPlatform } from "../../grade/out/grades-csv.ts"
-import { aboutInconsistent, openQuestions, type OpenQuestion } from "../../grade/out/open-questions.ts"
+import { notices, openQuestions, type OpenQuestion } from "../../grade/out/open-questions.ts"
 import { formatProjectHeading, formatScore, states } from "../../grade/out/sentences.ts"
 import { summarize } from "../../grade/out/statistics.ts"
 import { outFolderOf } from "../../grade/publish.ts"
@@ -17,14 +17,13 @@ import { formatList } from "../../../lib/text/list.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, formatSome, oneLine, wrap, yellow } from "../../../lib/text/style.ts"
 
-/** How many lines of a list are printed. The report and `changes.csv` have the rest. */
-const maxListed = 8
+/** How many changed scores are printed. `changes.csv` has them all. */
+const maxChanges = 20
 
 export const warn = (text: string): void => print(yellow(`! ${wrap(text, 2)}`))
 
-function printList(lines: readonly string[], whereIsTheRest: string): void {
-  for (const line of lines.slice(0, maxListed)) print(`    ${oneLine(line)}`)
-  if (lines.length > maxListed) print(dim(`    and ${lines.length - maxListed} more, in ${whereIsTheRest}`))
+function printList(lines: readonly string[]): void {
+  for (const line of lines) print(`  ${oneLine(line)}`)
 }
 
 export interface AddedCollection {
@@ -37,25 +36,17 @@ export interface AddedCollection {
 export function printCollected(settings: Settings, source: Source, all: readonly AddedCollection[]): void {
   for (const { collection, added } of all) {
     const { id, project, entries } = collection
-    const found = entries.filter(({ submission }) => submission !== null).length
+    const unreadable = entries.filter((entry) => entry.unreadable !== undefined).length
+    const found = entries.filter(({ submission }) => submission !== null).length - unreadable
+    const more = unreadable > 0 ? `, and ${count(unreadable, "upload")} that could not be read in full` : ""
     print(
-      `Collected project ${project}: ${count(found, "submission")}, ${added} new. ${dim(`This is collection ${id}.`)}`,
+      `Collected project ${project}: ${count(found, "submission")}, ${added} new${more}. ${dim(`This is collection ${id}.`)}`,
     )
 
     if (settings.void.some((each) => each.collection === id)) warn("course.yaml says that this collection is void")
-    if (added > 0 && hasUntimedWork(collection, settings)) {
-      print(dim('  This source has no times, so nothing in it is late unless you set one under "times".'))
-    }
   }
 
-  const withRemarks = all[0]?.collection.entries.filter(({ remarks }) => remarks.length > 0) ?? []
-  if (withRemarks.length > 0) {
-    warn(
-      `some files were missing, ignored, handed in twice or out of date; see the feedback of ${formatSome(withRemarks.map(formatAuthors))}`,
-    )
-  }
-  if (source.skipped.length > 0) warn(`skipped because they contain no submission: ${formatSome(source.skipped)}`)
-  for (const warning of source.warnings) warn(warning)
+  printSourceWarnings(source)
 
   const isOpen = (project: number): boolean => settings.projects[project]?.closes === undefined
   const copyable = all
@@ -68,10 +59,9 @@ export function printCollected(settings: Settings, source: Source, all: readonly
   }
 }
 
-/** Whether a collection was made after the deadline, from neither a repository nor a platform that gives times. */
-function hasUntimedWork({ project, time, entries }: Collection, { projects }: Settings): boolean {
-  const isAfterDeadline = time > (projects[project]?.due ?? projects[project]?.closes ?? Infinity)
-  return isAfterDeadline && entries.every((entry) => entry.time === null && entry.repository === null)
+export function printSourceWarnings({ skipped, warnings }: Source): void {
+  if (skipped.length > 0) warn(`skipped because they contain no submission: ${formatSome(skipped)}`)
+  for (const warning of warnings) warn(warning)
 }
 
 /**
@@ -89,8 +79,7 @@ export function printSummary(
 
   printChanges(folder, changes)
 
-  const inconsistent = aboutInconsistent(gradebook)
-  if (inconsistent.cases.length > 0) printQuestion(inconsistent)
+  for (const notice of notices(gradebook)) printQuestion(notice)
 
   const questions = openQuestions(gradebook, problems)
   for (const question of questions) printQuestion(question)
@@ -110,13 +99,16 @@ export function printChanges(folder: string, changes: readonly ScoreChange[]): v
     const change = `${student}, ${column}: ${before} → ${after}`
     return note === "" ? change : `${change} (${note})`
   })
-  printList(lines, join(outFolderOf(folder), changesFile))
+  printList(lines.slice(0, maxChanges))
+
+  const more = lines.length - maxChanges
+  if (more > 0) print(dim(`  and ${more} more, in ${join(outFolderOf(folder), changesFile)}`))
 }
 
 export function printQuestion({ text, cases }: OpenQuestion): void {
   print("")
   warn(text)
-  printList(cases, "report.html")
+  printList(cases)
 }
 
 /** Formats how many students are in each state. A column that would have only zeros is left out. */
@@ -125,13 +117,13 @@ function formatTable(gradebook: Gradebook): string {
 
   const counts = [
     ...states.map((state) => ({ heading: state, numbers: summaries.map(({ studentsIn }) => studentsIn(state)) })),
-    { heading: "late", numbers: summaries.map(({ late }) => late) },
+    { heading: "(late)", numbers: summaries.map(({ late }) => late) },
   ].filter(({ numbers }) => numbers.some((n) => n > 0))
 
   const names = ["project", ...summaries.map(({ project }) => formatProjectHeading(project.stage))]
   const columns = [
     ...counts.map(({ heading, numbers }) => [heading, ...numbers.map(String)]),
-    ["mean", ...summaries.map(({ mean, project }) => formatScore(mean, project.points))],
+    ["mean", ...summaries.map(({ mean, project }) => (mean === undefined ? "–" : formatScore(mean, project.points)))],
   ]
 
   const widthOf = (cells: readonly string[]): number => Math.max(...cells.map((cell) => cell.length))
@@ -141,5 +133,7 @@ function formatTable(gradebook: Gradebook): string {
   })
 
   const [heading = "", ...rows] = lines
-  return [dim(heading), ...rows].join("\n")
+  const untimed = summaries.filter((summary) => summary.untimed > 0).map(({ project }) => project.stage)
+  const note = `Work on ${formatProjects(untimed)} that came without a time counts as on time, unless you set one under "times".`
+  return [dim(heading), ...rows, ...(untimed.length > 0 ? [dim(wrap(note, 0))] : [])].join("\n")
 }

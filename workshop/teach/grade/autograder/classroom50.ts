@@ -62,8 +62,10 @@ export function toClassroom50(
 }
 
 function testsFor({ project, outcome, best }: ProjectScore, bonusPercent: number) {
+  if (outcome.score === undefined) return []
+
   const { required, optional } = requiredAndOptionalIn(best?.verdict.tests ?? [])
-  const earned = Math.round(100 * (outcome.score ?? 0))
+  const earned = Math.round(100 * outcome.score)
   const points = Math.round(100 * project.points)
   const name = `Project ${formatProjectHeading(project.stage)}`
   const cap = best && formatCap(best.verdict)

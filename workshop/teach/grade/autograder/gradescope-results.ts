@@ -1,7 +1,7 @@
 /** Formats a result as Gradescope's `results.json`: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
 import type { CountedBefore } from "../collect/source.ts"
-import { formatOverview, formatProjectFeedback } from "../out/feedback.ts"
-import { formatProjectHeading, formatScore } from "../out/sentences.ts"
+import { formatFeedback, formatOverview, formatProjectFeedback } from "../out/feedback.ts"
+import { formatOutcome, formatProjectHeading } from "../out/sentences.ts"
 import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"
 import { cameAfterClosing, latenessOf, type Deadline } from "../score/lateness.ts"
 import { scoreFor } from "../score/points.ts"
@@ -16,13 +16,17 @@ import { formatTime } from "../settings/times.ts"
 export function toGradescope(gradebook: Gradebook, row: Row, countedBefore: readonly CountedBefore[]): object {
   const { settings } = gradebook
 
+  // What was printed stays hidden, since an error can name the instructor's files.
+  const display = { output_format: "md", visibility: "visible", stdout_visibility: "hidden" }
+  if (row.total.outcome.kind === "pending") return { output: formatFeedback(gradebook, row), ...display }
+
   const tests = row.projects.map((score) => {
     const { project } = score
     const earlier = betterThan(score, countedBefore, settings)
     const counted: ProjectScore = earlier ? { ...score, outcome: { kind: "scored", score: earlier.score } } : score
 
     const aboutEarlier = earlier
-      ? `Your submission of ${formatTime(earlier.note.time, settings.timeZone)} counts, because this one gets only ${formatScore(score.outcome.score, project.points)}. The following is about this one.\n\n`
+      ? `Your submission of ${formatTime(earlier.note.time, settings.timeZone)} counts, because it is better than this one (${formatOutcome(score.outcome, project.points)}). The following is about this one.\n\n`
       : ""
 
     const test = {
@@ -38,13 +42,12 @@ export function toGradescope(gradebook: Gradebook, row: Row, countedBefore: read
 
   const projects = tests.map(({ counted }) => counted)
   const total = totalOf(projects)
+  const handedIn = projects.filter(({ outcome }) => outcome.score !== undefined)
 
   return {
-    score: total,
+    score: handedIn.length > 0 ? totalOf(handedIn).outcome.score : undefined,
     output: formatOverview(gradebook, { ...row, projects, total }),
-    output_format: "md",
-    visibility: "visible",
-    stdout_visibility: "hidden", // an error can name the instructor's files
+    ...display,
     tests: tests.map(({ test }) => test),
   }
 }

@@ -7,9 +7,9 @@ import { hashOf } from "../../../lib/files.ts"
 import { git, remoteRef } from "../../../lib/git.ts"
 import { stateFolder } from "../../../lib/root.ts"
 import { formatList, oneLine } from "../../../lib/text/style.ts"
-import { archiveProjects, fetchInto, type Origin } from "./git-origin.ts"
+import { archiveWork, fetchInto, hasProjects, type Origin } from "./git-origin.ts"
 import { describeWorkOnMain, type Branch } from "./pushed-to-main.ts"
-import type { Source } from "./source.ts"
+import type { IsStudent, Source } from "./source.ts"
 
 const courseBranches = ["HEAD", "main", "master"]
 
@@ -18,7 +18,7 @@ const courseBranches = ["HEAD", "main", "master"]
  * @param scratch  a folder for archives of the branches
  * @throws UsageError if it cannot be fetched
  */
-export function findInBranches(origin: Origin, scratch: string): Source {
+export function findInBranches(origin: Origin, scratch: string, isStudent: IsStudent): Source {
   // The mirror is kept, so that its reflog remembers what was on `main` before a force push.
   const mirror = join(stateFolder, "mirrors", hashOf(origin.address).slice(0, 16))
   const fetchError = fetchInto(mirror, origin, `+refs/heads/*:${remoteRef("*")}`)
@@ -33,9 +33,12 @@ export function findInBranches(origin: Origin, scratch: string): Source {
     .filter(({ name }) => name !== "" && !courseBranches.includes(name))
 
   const work = branches.flatMap(({ commit, name }) => {
-    const folder = archiveProjects(mirror, commit, scratch)
-    const author = { student: name, id: null, email: null }
-    return folder === undefined ? [] : [{ authors: [author], folder, commit, repository: origin.address, name }]
+    if (!hasProjects(mirror, commit) && !isStudent(name)) return []
+
+    const found = { authors: [{ student: name, id: null, email: null }], commit, repository: origin.address, name }
+    const folder = archiveWork(mirror, commit, scratch)
+    if (folder !== undefined) return [{ ...found, folder }]
+    return [{ ...found, folder: join(scratch, commit), incomplete: `git cannot read commit ${commit}` }]
   })
 
   const skipped = branches.map(({ name }) => name).filter((name) => !work.some((found) => found.name === name))

@@ -5,7 +5,8 @@ import { stages } from "../../../course/stages.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { progressLine } from "../../../lib/text/output.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
-import { archiveProjects, fetchInto, originOf, type Origin } from "./git-origin.ts"
+import { hasWords } from "../../people/person.ts"
+import { archiveWork, fetchInto, hasProjects, originOf, type Origin } from "./git-origin.ts"
 import { readGitFile, readSubmission } from "./read-submission.ts"
 import { formatAuthors, type FoundWork, type Source } from "./source.ts"
 
@@ -17,7 +18,7 @@ interface Clone extends Origin {
 /** Git's name for the branch that a new clone of a repository would check out. */
 const defaultBranch = "HEAD"
 
-/** Only one branch is collected, so a look proves nothing about the others, which may be classmates'. */
+/** Only one branch counts without a decision, so a look proves nothing about the others, which may be classmates'. */
 const addressOf = ({ address, branch }: Clone): string => `${address}#${branch}`
 
 /**
@@ -45,15 +46,23 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
     const doubt = addresses.filter((address) => address === repository).length > 1 ? "shared repository" : undefined
 
     line.show(() => `fetching ${i + 1} of ${source.work.length} repositories`)
-    const pushed = fetchWork(clone, `refs/clones/${i}`, scratch)
+    const refs = `refs/clones/${i}`
+    const pushed = fetchWork(clone, refs, scratch)
     if ("error" in pushed) {
       failures.push(`${formatAuthors(found)} (${oneLine(pushed.error)})`)
-      return [{ ...found, repository, doubt }]
+      return [{ ...found, repository, doubt, incomplete: "the repository could not be fetched" }]
     }
 
     fetched.push(repository)
     const unpushed: readonly FoundWork[] = hasUnpushedWork(found, scratch) ? [{ ...found, doubt: "never pushed" }] : []
-    return [{ ...found, ...pushed, repository, doubt }, ...unpushed]
+
+    // In a repository that students share, a branch is a classmate's unless it has this student's name.
+    const isShared = clones.some((other) => other !== clone && other?.address === clone.address)
+    const branches = unmergedBranches(pushed.commit, refs, scratch)
+      .filter(({ branch }) => !isShared || hasWords(branch, formatAuthors(found)))
+      .map((work): FoundWork => ({ ...found, ...work, doubt: "other branch" }))
+
+    return [{ ...found, ...pushed, repository, doubt }, ...unpushed, ...branches]
   })
   line.clear()
 
@@ -64,7 +73,8 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
 /** All clones are fetched into one repository, since they share the kit's history. */
 const repositoryIn = (scratch: string): string => join(scratch, "clones.git")
 
-type Fetched = Required<Pick<FoundWork, "folder" | "commit">> | { readonly error: string }
+type PushedWork = Required<Pick<FoundWork, "folder" | "commit">>
+type Fetched = PushedWork | { readonly error: string }
 
 /**
  * Fetches the branch that is checked out. If that is not a pushed branch with projects, as when the instructor has
@@ -73,21 +83,33 @@ type Fetched = Required<Pick<FoundWork, "folder" | "commit">> | { readonly error
 function fetchWork(clone: Clone, refs: string, scratch: string): Fetched {
   const repository = repositoryIn(scratch)
 
-  function workAt(ref: string): Fetched | undefined {
-    const commit = tryGit(repository, ["rev-parse", "--verify", "--quiet", ref])
-    const folder = commit === undefined ? undefined : archiveProjects(repository, commit, scratch)
-    return commit === undefined || folder === undefined ? undefined : { folder, commit }
-  }
-
   // Fetching all branches tells a branch that is gone from a repository that cannot be reached.
   const error = fetchInto(repository, clone, `+refs/heads/*:${refs}/heads/*`)
   if (error !== undefined) return { error }
 
-  const checkedOut = workAt(`${refs}/heads/${clone.branch}`)
-  if (checkedOut) return checkedOut
+  const checkedOut = workAt(`${refs}/heads/${clone.branch}`, scratch)
+  if (checkedOut && hasProjects(repository, checkedOut.commit)) return checkedOut
 
   const defaultError = fetchInto(repository, clone, `+${defaultBranch}:${refs}/default`)
-  return workAt(`${refs}/default`) ?? { error: defaultError ?? "it has no folder projects/" }
+  return workAt(`${refs}/default`, scratch) ?? checkedOut ?? { error: defaultError ?? "git cannot read it" }
+}
+
+function workAt(ref: string, scratch: string): PushedWork | undefined {
+  const repository = repositoryIn(scratch)
+  const commit = tryGit(repository, ["rev-parse", "--verify", "--quiet", ref])
+  const folder = commit === undefined ? undefined : archiveWork(repository, commit, scratch)
+  return commit === undefined || folder === undefined ? undefined : { folder, commit }
+}
+
+/** The fetched branches that have commits which `commit` lacks. */
+function unmergedBranches(commit: string, refs: string, scratch: string) {
+  const heads = `${refs}/heads/`
+  const list = tryGit(repositoryIn(scratch), ["for-each-ref", "--format=%(refname)", `--no-merged=${commit}`, heads])
+
+  return (list?.match(/.+/g) ?? []).flatMap((ref) => {
+    const work = workAt(ref, scratch)
+    return work ? [{ ...work, branch: oneLine(ref.slice(heads.length)) }] : []
+  })
 }
 
 /**
@@ -99,7 +121,7 @@ function hasUnpushedWork(clone: FoundWork, scratch: string): boolean {
   const { files, commit } = readSubmission(clone, stages)
 
   const wasFetched = commit !== null && tryGit(repository, ["cat-file", "-e", commit]) !== undefined
-  const archive = wasFetched ? archiveProjects(repository, commit, scratch) : undefined
+  const archive = wasFetched ? archiveWork(repository, commit, scratch) : undefined
   const committed = archive === undefined ? undefined : readSubmission({ folder: archive }, stages).files
 
   return [...files].some(([path, bytes]) => committed?.get(path)?.equals(bytes) !== true)

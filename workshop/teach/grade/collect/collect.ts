@@ -1,14 +1,21 @@
 /** Turns what was found in a source into facts: a collection for each project, and the submissions that it names. */
 import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles, hashOf } from "../../../lib/files.ts"
+import { memoize } from "../../../lib/memoize.ts"
+import { clip, oneLine } from "../../../lib/text/style.ts"
 import type { Collection, Entry, ProjectFiles } from "../facts/facts.ts"
-import { readSubmission, type SubmittedFiles } from "./read-submission.ts"
+import { readProjects } from "./read-submission.ts"
 import type { FoundWork, Source } from "./source.ts"
+import { openUpload } from "./upload-contents.ts"
+import { copyOf, listUpload, type Unreadable, type UploadCopy } from "./upload.ts"
+import { isIn } from "./used-files.ts"
+import { versionsOf } from "./versions.ts"
 
 export interface Collected {
   readonly collection: Collection
   /** The files of each submission, by its id. */
   readonly submissions: ReadonlyMap<string, ProjectFiles>
+  readonly uploads: readonly UploadCopy[]
 }
 
 /** Where and when the instructor looked. */
@@ -20,33 +27,90 @@ export function collect(
   projects: readonly Stage[],
   look: Look,
 ): readonly Collected[] {
-  const all = source.work.map((found) => ({ found, read: readSubmission(found, projects) }))
+  const all = source.work.flatMap((found) => findingsIn(found, projects))
 
   return projects.map((stage) => {
-    const submissions = new Map<string, ProjectFiles>()
+    const findings = all.filter((finding) => finding.stage === stage)
+    const entries = findings.flatMap((finding) => finding.entries)
 
-    const entries = all.map(({ found, read }) => {
-      const files = filesFor(stage, read.files)
-      if (!files) return toEntry(found, read, null)
-
-      const id = submissionId(stage, files)
-      submissions.set(id, files)
-      return toEntry(found, read, id)
-    })
-
-    const id = collectionId(stage, entries)
-    return { collection: { id, project: stage.n, ...look, fetched: source.fetched, entries }, submissions }
+    return {
+      collection: { id: collectionId(stage, entries), project: stage.n, ...look, fetched: source.fetched, entries },
+      submissions: new Map(findings.flatMap(({ submissions }) => [...submissions])),
+      uploads: findings.flatMap(({ upload }) => upload ?? []),
+    }
   })
+}
+
+/** What one upload has for one project. */
+interface Finding {
+  readonly stage: Stage
+  readonly entries: readonly Entry[]
+  readonly submissions: ReadonlyMap<string, ProjectFiles>
+  readonly upload: UploadCopy | undefined
+}
+
+const maxRemarks = 20
+const maxReasons = 3
+const maxReasonLength = 300
+
+function findingsIn(found: FoundWork, projects: readonly Stage[]): readonly Finding[] {
+  const listed = listUpload(found.folder)
+  const copy = copyOf(listed)
+  const contents = openUpload(listed)
+  const read = memoize((parent: string | undefined) => readProjects(found, contents, projects, parent))
+
+  return projects.map((stage) => {
+    const { versions, ...notes } = versionsOf(stage, contents, (parent) => read(parent).files)
+    const unreadable = unreadableIn(found, notes.unreadable)
+
+    // A repository keeps its commits, so one of those is copied only if somebody has to look at it.
+    const upload = found.commit === undefined || unreadable.length > 0 ? copy : undefined
+    const { commit, remarks } = read(undefined)
+    const allRemarks = [...(upload?.remarks ?? []), ...notes.remarks, ...remarks]
+    const common = { commit, upload: upload?.id, remarks: atMost(maxRemarks, allRemarks) }
+
+    const entries: Entry[] = []
+    const submissions = new Map<string, ProjectFiles>()
+    for (const { files: allFiles, misplaced } of versions) {
+      const doubt = misplaced === undefined ? found.doubt : "misplaced file"
+      const files = filesFor(stage, allFiles)
+      const id = submissionId(stage, files)
+      if (!submissions.has(id)) entries.push({ ...toEntry(found, id), ...common, misplaced, doubt })
+      submissions.set(id, files)
+    }
+
+    if (unreadable.length > 0) {
+      const id = unreadableId(stage, unreadable)
+      entries.push({ ...toEntry(found, id), ...common, unreadable: describeUnreadable(unreadable) })
+    }
+    if (entries.length === 0 && found.branch === undefined) entries.push({ ...toEntry(found, null), ...common })
+
+    return { stage, entries, submissions, upload }
+  })
+}
+
+function unreadableIn({ incomplete, doubt }: FoundWork, inFiles: readonly Unreadable[]): readonly Unreadable[] {
+  if (incomplete !== undefined) return [{ reason: incomplete, evidence: "" }]
+
+  // A student's other branches are often experiments, and need not be whole.
+  return doubt === "other branch" ? [] : inFiles
+}
+
+function describeUnreadable(all: readonly Unreadable[]): string {
+  const reasons = new Set(all.map(({ reason }) => clip(oneLine(reason), maxReasonLength)))
+  return atMost(maxReasons, [...reasons]).join("; ")
+}
+
+function atMost(limit: number, texts: readonly string[]): readonly string[] {
+  return texts.length <= limit ? texts : [...texts.slice(0, limit), `and ${texts.length - limit} more`]
 }
 
 /**
  * Selects the files that a project can need. A later project is left out unless the other files name it, so that work
  * on project 5 does not make a new submission of project 4.
- * @returns `undefined` if the project itself is not there
  */
-function filesFor(stage: Stage, all: ProjectFiles): ProjectFiles | undefined {
+function filesFor(stage: Stage, all: ProjectFiles): ProjectFiles {
   const files = [...all]
-  if (!files.some(([path]) => isIn(path, stage))) return undefined
 
   // A later project that is kept may name another one in turn.
   let omitted = stages.slice(stage.n)
@@ -59,8 +123,6 @@ function filesFor(stage: Stage, all: ProjectFiles): ProjectFiles | undefined {
   }
 }
 
-const isIn = (path: string, { name }: Stage): boolean => path.startsWith(`projects/${name}/`)
-
 const isNamedIn = (code: Buffer, { name }: Stage): boolean => code.includes(`../${name}/`) || code.includes(`#${name}`)
 
 /** The id is long enough that nobody can write other code with the id of a submission that the instructor trusts. */
@@ -68,16 +130,22 @@ function submissionId(stage: Stage, files: ProjectFiles): string {
   return hashFiles([["project", stage.name], ...files]).slice(0, 16)
 }
 
+/** It ignores the rest of the upload, so that the instructor is not asked again each time that the student edits that. */
+function unreadableId(stage: Stage, all: readonly Unreadable[]): string {
+  const contents = all.map(({ reason, evidence }) => [reason, evidence] as const)
+  return hashFiles([["unreadable", stage.name], ...contents]).slice(0, 16)
+}
+
 function collectionId(stage: Stage, entries: readonly Entry[]): string {
   const contents = entries.map(({ authors, submission, time }) => [authors, submission, time])
   return `${stage.n}-${hashOf(JSON.stringify(contents)).slice(0, 8)}`
 }
 
-function toEntry(found: FoundWork, { commit, remarks }: SubmittedFiles, submission: string | null): Entry {
+function toEntry(found: FoundWork, submission: string | null): Omit<Entry, "commit" | "remarks"> {
   // On Gradescope, each upload has all projects. One that has not changed was handed in when it first came.
   const earlier = found.countedBefore?.filter((before) => before.submission === submission) ?? []
   const time = found.time === undefined ? null : Math.min(found.time, ...earlier.map((before) => before.time))
 
-  const { authors, repository = null, doubt } = found
-  return { authors, submission, time, commit, repository, doubt, remarks }
+  const { authors, repository = null, branch, doubt } = found
+  return { authors, submission, time, repository, branch, doubt }
 }

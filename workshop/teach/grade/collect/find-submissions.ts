@@ -2,7 +2,16 @@
  * Finds a class's submissions in whatever the instructor has downloaded or collected, and works out whose each one is.
  */
 import { isUtf8 } from "node:buffer"
-import { copyFileSync, cpSync, existsSync, mkdtempSync, statSync, symlinkSync } from "node:fs"
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  symlinkSync,
+} from "node:fs"
 import { basename, join, resolve } from "node:path"
 import { makeTempFolder } from "#host/temp-folders"
 import { folder as folderOf, stages } from "../../../course/stages.ts"
@@ -13,18 +22,25 @@ import { findInBranches } from "./branches.ts"
 import { withClonesFetched } from "./clones.ts"
 import { exportMetadata, findInExport } from "./gradescope.ts"
 import { originOf } from "./git-origin.ts"
-import { formatAuthors, type FoundWork, type Source } from "./source.ts"
-import { isArchive, openArchive, unpackInto, withoutExtension, listFolder } from "./unpack.ts"
+import { formatAuthors, type FoundWork, type IsStudent, type Source } from "./source.ts"
+import { isArchive, openArchive, unpackInto, listFolder } from "./unpack.ts"
+
+interface FindOptions {
+  /** A file or a branch that has a student's name is their upload, whatever is in it. */
+  readonly isStudent?: IsStudent
+  /** Whether to replace the files in each student's clone by what they have pushed. */
+  readonly fetchClones?: boolean
+}
 
 /**
  * Finds the work in a platform's download, in a folder with a folder or an archive for each student, or in the
  * repository behind a clone, with a branch for each student.
  * @throws UsageError if there is none
  */
-export function findSubmissions(path: string): Source {
+export function findSubmissions(path: string, options: FindOptions = {}): Source {
   if (!existsSync(path)) throw new UsageError(`${path}: no such file or folder`)
 
-  const found = findInPath(path)
+  const found = findInPath(path, options)
   if (found.work.length === 0) {
     throw new UsageError(`${path}: no submissions found; expected a folder or an archive for each student`)
   }
@@ -34,16 +50,19 @@ export function findSubmissions(path: string): Source {
   return { ...found, work: found.work.toSorted(byName) }
 }
 
-function findInPath(path: string): Source {
+function findInPath(path: string, { isStudent = () => false, fetchClones = true }: FindOptions): Source {
   if (!statSync(path).isDirectory()) {
-    if (isArchive(path)) return findInFolder(unpacked(path), path)
+    if (isArchive(path)) return findInFolder(unpacked(path), path, isStudent)
     throw new UsageError(`${path}: expected a folder or an archive with the submissions, or a clone of a repository`)
   }
 
   const origin = isRepository(path) ? originOf(path, path) : undefined
-  if (origin === undefined) return withClonesFetched(findInFolder(path, path), path, scratchFolder())
+  if (origin === undefined) {
+    const inFolder = findInFolder(path, path, isStudent)
+    return fetchClones ? withClonesFetched(inFolder, path, scratchFolder()) : inFolder
+  }
 
-  const found = findInBranches(origin, scratchRoot())
+  const found = findInBranches(origin, scratchRoot(), isStudent)
   if (found.work.length > 0) return found
 
   // Do not suggest naming the parent folder. It has other clones, such as the instructor's, which would be taken for
@@ -77,7 +96,7 @@ function unpacked(file: string): string {
 }
 
 /** @param source  what the instructor named, which may be the archive that `path` was unpacked from */
-function findInFolder(path: string, source: string): Source {
+function findInFolder(path: string, source: string, isStudent: IsStudent): Source {
   const isProjectsFolder = stages.some(({ name }) => existsSync(join(path, name, "index.ts")))
   if (isRepository(path) || isProjectsFolder) {
     throw new UsageError(
@@ -93,25 +112,37 @@ function findInFolder(path: string, source: string): Source {
   // file inside one of them was submitted by a student, and cannot be trusted.
   const loneEntry = entries.length === 1 ? entries.map(([name]) => join(path, name)) : []
   const download = loneEntry.find(isDownload)
-  if (download !== undefined) return findInFolder(unpacked(download), source)
+  if (download !== undefined) return findInFolder(unpacked(download), source, isStudent)
 
   const exportFolder = [path, ...loneEntry].find((folder) => existsSync(join(folder, exportMetadata)))
-  return exportFolder === undefined ? groupByStudent(entries) : findInExport(exportFolder)
+  return exportFolder === undefined ? groupByStudent(entries, isStudent) : findInExport(exportFolder)
 }
 
 /** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
 const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/
-const canvasName = /^(?<student>[^_]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+\.\w+)$/i
+const canvasName = /^(?<student>[^_@]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+)$/i
+
+/** The dot in an email address does not begin an extension, unless what follows is a well-known one. */
+function withoutExtension(name: string): string {
+  const isAddress = /@[\w.-]+$/.test(name) && !isArchive(name) && !isCode(name)
+  return isAddress ? name : name.replace(/(\.tar)?\.\w+$/i, "")
+}
+
+const isCode = (name: string): boolean => /\.(ts|py|go)$/i.test(name)
 
 /**
  * Parses the name of a file or folder into the student's name, their id, and the name that the student gave the file.
  * There is an id only if Moodle or Canvas made the name.
  */
-function parseName(name: string): { readonly student: string; readonly id: string | null; readonly file: string } {
+function parseName(
+  name: string,
+  { isFolder = false } = {},
+): { readonly student: string; readonly id: string | null; readonly file: string } {
   // Canvas comes first, because the end of its name is the student's choice, and could look like Moodle's.
-  const canvas = canvasName.exec(name)?.groups
+  const canvas = isFolder ? undefined : canvasName.exec(name)?.groups
   const moodle = canvas ? undefined : moodleName.exec(name)?.groups
-  const { student = withoutExtension(name), id, file = name } = canvas ?? moodle ?? {}
+  const plainName = isFolder && !isArchive(name) ? name : withoutExtension(name)
+  const { student = plainName, id, file = name } = canvas ?? moodle ?? {}
   if (id === undefined) return { student, id: null, file }
   return { student, id: moodle ? moodleId(id) : id, file }
 }
@@ -121,7 +152,7 @@ function isDownload(file: string): boolean {
   if (!/\.zip$/i.test(file) || parseName(basename(file)).id !== null) return false
 
   try {
-    const paths = openArchive(file, () => true).map(({ path }) => path.split("/"))
+    const paths = openArchive(readFileSync(file), () => true).map(({ path }) => path.split("/"))
     const isOfStudent = ([top = ""]: readonly string[]): boolean => parseName(top).id !== null
     const isFromGradescope = paths.some(([, name]) => name === exportMetadata)
     return isFromGradescope || (paths.length > 0 && paths.every(isOfStudent))
@@ -130,51 +161,60 @@ function isDownload(file: string): boolean {
   }
 }
 
-/** Groups the submissions in a folder by student. Loose files are copied into a folder for each student. */
-function groupByStudent(entries: ReturnType<typeof listFolder>): Source {
-  const people = new Map<string, { student: string; id: string | null; folder: string }>()
+/** One of the files or folders that a student has in the source. */
+interface Item {
+  readonly name: string
+  /** The name that the student gave it. */
+  readonly file: string
+  readonly path: string
+  readonly isFolder: boolean
+}
+
+function groupByStudent(entries: ReturnType<typeof listFolder>, isStudent: IsStudent): Source {
+  const people = new Map<string, { student: string; id: string | null; items: readonly Item[] }>()
   const skipped: string[] = []
-  const scratch = scratchFolder()
 
-  for (const [name, path] of entries) {
-    const source = isUtf8(path) ? String(path) : linkTo(path)
-    const stat = existsSync(source) ? statSync(source) : undefined // follows links: the instructor made this folder
-    const { student, id, file } = parseName(name)
-    const key = `${student}\0${id ?? ""}`
+  for (const [name, rawPath] of entries) {
+    const path = isUtf8(rawPath) ? String(rawPath) : linkTo(rawPath)
+    const stat = existsSync(path) ? statSync(path) : undefined // follows links: the instructor made this folder
+    const isFolder = stat?.isDirectory() === true
+    const { student, id, file } = parseName(name, { isFolder })
 
-    if (stat?.isDirectory()) {
-      const isMoodleComment = /_onlinetext_?$/.test(name)
-      if (!isMoodleComment) people.set(key, { student, id, folder: source })
-      continue
-    }
-
-    const isSubmittedFile = stat?.isFile() && (id !== null || (isArchive(name) && !isDownload(source)))
-    if (!isSubmittedFile) {
+    const looksLikeWork = id !== null || isArchive(name) || isCode(name) || isStudent(student)
+    const isWork = isFolder || (stat?.isFile() === true && looksLikeWork && !isDownload(path))
+    if (!isWork) {
       skipped.push(oneLine(name))
       continue
     }
 
-    // Collect the student's loose files in a temporary folder, since the instructor's folders must not change.
-    const known = people.get(key)?.folder
-    const folder = known?.startsWith(scratch) === true ? known : mkdtempSync(join(scratch, "student-"))
-    people.set(key, { student, id, folder })
-
-    // A student may have both a folder and a file, such as `ada/` and `ada.zip`. The times decide which is graded.
-    if (known !== undefined && known !== folder) {
-      cpSync(known, join(folder, "folder"), { recursive: true, preserveTimestamps: true })
-    }
-
-    // Canvas adds a number to resubmitted files.
-    const ownName = file.replace(/^(\w+)-\d+\.ts$/, "$1.ts")
-    copyFileSync(source, join(folder, /^\.*$/.test(ownName) ? "upload" : ownName))
+    const key = `${student}\0${id ?? ""}`
+    people.set(key, { student, id, items: [...(people.get(key)?.items ?? []), { name, file, path, isFolder }] })
   }
 
-  const lateIds = entries.flatMap(([name]) => (isMarkedLate(name) ? parseName(name).id : []))
-  const work = [...people.values()].map(({ student, id, folder }): FoundWork => {
+  const work = [...people.values()].map(({ student, id, items }): FoundWork => {
     const authors = [{ student: oneLine(student), id, email: null }]
-    return { authors, folder, doubt: lateIds.includes(id) ? "marked late" : undefined }
+    const doubt = items.some(({ name }) => isMarkedLate(name)) ? "marked late" : undefined
+    return { authors, folder: folderWith(items), doubt }
   })
   return { work, skipped, fetched: [], warnings: [] }
+}
+
+/** Brings a student's items together in a temporary folder, since the instructor's folders must not change. */
+function folderWith(items: readonly Item[]): string {
+  const [first, ...others] = items
+  if (first?.isFolder && others.length === 0) return first.path
+
+  const folder = scratchFolder()
+  for (const { name, file, path, isFolder } of items) {
+    // Canvas adds a number to resubmitted files. The whole name is the last resort, since no other item has it.
+    const names = [file.replace(/^([\w-]+)-\d+\.ts$/, "$1.ts"), file]
+    const copy = join(folder, names.find((each) => !existsSync(join(folder, each))) ?? name)
+
+    if (isFolder) cpSync(realpathSync(path), copy, { recursive: true, preserveTimestamps: true })
+    else copyFileSync(path, copy)
+  }
+
+  return folder
 }
 
 /** Canvas says in a file's name that it was late, but not how late. */

@@ -10,6 +10,7 @@ import { realPlaceOf } from "../../../lib/files.ts"
 import { git, reasonOf, tryGit } from "../../../lib/git.ts"
 import { stateFolder } from "../../../lib/root.ts"
 import { readGitFile } from "./read-submission.ts"
+import { isStudentsFile, workshopFolders } from "./upload.ts"
 
 export interface Origin {
   /** What git fetches from. It may contain a password, so it is never stored or shown. */
@@ -83,17 +84,25 @@ export function fetchInto(repository: string, { url }: Origin, refspec: string):
   return attempt() && attempt()
 }
 
+export const hasProjects = (repository: string, commit: string): boolean =>
+  tryGit(repository, ["cat-file", "-e", `${commit}:projects`]) !== undefined
+
 /**
- * Writes a commit's `projects/` to an archive in the folder `scratch`, and returns its path.
- * @returns `undefined` if the commit has no such folder, or one that git cannot read
+ * Writes a commit's files to an archive in the folder `scratch`, and returns its path. Only the workshop's own folders
+ * are left out, since a student may have put their work beside `projects/`.
+ * @returns `undefined` if git cannot read the commit
  */
-export function archiveProjects(repository: string, commit: string, scratch: string): string | undefined {
+export function archiveWork(repository: string, commit: string, scratch: string): string | undefined {
   const archive = join(scratch, `${commit}.tar`)
   if (existsSync(archive)) return archive
 
+  const names = tryGit(repository, ["ls-tree", "-z", "--name-only", commit])?.split("\0") ?? []
+  const paths = names.filter((name) => name !== "" && isStudentsFile(name) && !workshopFolders.includes(name))
+  const pathspecs = paths.map((path) => `:(literal)${path}`)
+
   // Without the option, git would obey the student's `.gitattributes`, which can change the files or make it fail.
   const options = ["--worktree-attributes", "--format=tar", `--output=${archive}`]
-  if (tryGit(repository, ["archive", ...options, commit, "projects"]) !== undefined) return archive
+  if (tryGit(repository, ["archive", ...options, commit, "--", ...pathspecs]) !== undefined) return archive
 
   rmSync(archive, { force: true })
   return undefined

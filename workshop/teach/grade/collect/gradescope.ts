@@ -8,7 +8,7 @@ import { parse } from "yaml"
 import * as z from "zod"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { messageOf, oneLine } from "../../../lib/text/style.ts"
-import { formatPerson, isSamePerson, type Person } from "../../people/person.ts"
+import { isSamePerson, type Person } from "../../people/person.ts"
 import type { FoundWork, Source } from "./source.ts"
 
 /** The file in an export that lists the students and the time for each submission. */
@@ -96,22 +96,19 @@ export function findInExport(path: string): Source {
   })
 
   const everyone = named.flatMap(({ people }) => people)
-  const present = named.filter(({ name }) => folders.has(name))
-  const work = present.map(({ name, people, about }) => {
+  const work = named.map(({ name, people, about }): FoundWork => {
     // Students who have nothing but the same name get made-up ids, so that they are kept apart.
     const authors = people.map((person, i) =>
       isOnlyName(person, everyone) ? { ...person, id: `${name}.${i + 1}` } : person,
     )
-    return { authors, folder: join(path, name), time: about[":created_at"], countedBefore: about[":results"] }
+    const found = { authors, time: about[":created_at"], countedBefore: about[":results"] }
+
+    if (folders.has(name)) return { ...found, folder: join(path, name) }
+    return { ...found, folder: join(path, ".missing"), incomplete: `the export has no folder ${name}` }
   })
 
-  const missing = named.filter(({ name }) => !folders.has(name))
-  const aboutMissing = missing.flatMap(({ name, people }) =>
-    people.map((person) => `${formatPerson(person)}: the export has no folder ${oneLine(name)}, so it is not graded`),
-  )
-
   const skipped = [...folders].filter((folder) => !named.some(({ name }) => name === folder))
-  return { work, skipped, fetched: [], warnings: aboutMissing }
+  return { work, skipped, fetched: [], warnings: [] }
 }
 
 /**

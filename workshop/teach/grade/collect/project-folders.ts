@@ -1,8 +1,6 @@
 /** Finds the projects among a submission's files. Students upload them at any depth, and sometimes more than once. */
-import { posix } from "node:path"
-import { languages } from "../../../course/project-files.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
-import { formatSome, oneLine } from "../../../lib/text/style.ts"
+import { oneLine } from "../../../lib/text/style.ts"
 import { depthOf } from "../../../test-runner/sandbox/graded-files.ts"
 import type { SubmittedFile } from "./unpack.ts"
 
@@ -20,13 +18,11 @@ const projectFolder = new RegExp(`^(.*?)(${projectNames})(?:/|$)`)
 /** How likely a parent (see `projectFolder`) is to hold the student's own work. The lowest rank wins. */
 const ranks = { projects: 0, other: 1, solutionsOrTests: 2 }
 
-export const describeIgnored = (path: string, why: string): string => oneLine(`${path} was ignored: ${why}`)
-
 /**
  * Converts `projects`, the projects' names and `index.ts` to lower case in each path. A path such as
  * `Projects/04-The-Log/Index.ts` works on a student's disk if that ignores case, so it must work in grading too.
  */
-export function withLowerCaseCourseNames(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
+export function withLowerCaseCourseNames<File extends SubmittedFile>(all: readonly File[]): readonly File[] {
   const courseNames = new RegExp(`(?<=^|/)(projects|(${projectNames})(/index\\.ts)?)(?=/|$)`, "gi")
   const taken = new Set(all.map(({ path }) => path))
 
@@ -39,25 +35,31 @@ export function withLowerCaseCourseNames(all: readonly SubmittedFile[]): readonl
 /**
  * Finds the projects: `work/projects/04-the-log/`, `04-the-log/` or a standalone `index.ts`. If there are duplicates,
  * it picks one.
+ * @param preferred  the parent whose copies to pick, as far as it has them
  */
 export function mapProjectFolders(
   all: readonly SubmittedFile[],
   wanted: readonly Stage[],
+  preferred: string | undefined,
   remarks: string[],
 ): readonly PathMapping[] {
   const mappings: PathMapping[] = []
   const chosenParents = new Set<string>()
 
   for (const [project, parents] of findCopies(all)) {
-    const [best = "", ...others] = sortByPreference(parents)
-    remarks.push(...describeChoice(project, best, others))
+    const sorted = sortByPreference(parents)
+    const best = sorted.find((parent) => parent === preferred) ?? sorted[0] ?? ""
+    const others = sorted.filter((parent) => parent !== best)
+
+    if (rankOf(best) === ranks.solutionsOrTests) {
+      remarks.push(`${oneLine(best + project)} was used because it is the only copy of ${project}`)
+    }
 
     chosenParents.add(best)
     mappings.push({ from: `${best}${project}/`, to: `projects/${project}/` })
     for (const parent of others.filter(isFolder)) mappings.push({ from: `${parent}${project}/`, to: null })
   }
-  if (mappings.length === 0) return mapLoneIndex(all, wanted, remarks)
-  remarks.push(...describeLooseFiles(all))
+  if (mappings.length === 0) return mapLoneIndex(all, wanted)
 
   // Files next to the projects, which several projects may share.
   for (const parent of chosenParents) {
@@ -65,6 +67,13 @@ export function mapProjectFolders(
   }
 
   return mappings
+}
+
+/** The parents of a project's copies that are equally likely to be the student's work, beginning with the default. */
+export function copiesOf(all: readonly SubmittedFile[], { name }: Stage): readonly string[] {
+  const copies = findCopies(all.filter(({ path }) => path.includes(name))).get(name)
+  const parents = copies ? sortByPreference(copies) : []
+  return parents.filter((parent) => rankOf(parent) === rankOf(parents[0] ?? ""))
 }
 
 /** The root of the student's repository within the submission, judging by the first project. */
@@ -119,59 +128,17 @@ function sortByPreference(copies: Copies): readonly string[] {
 }
 
 /** For `a/b/`, returns the empty path, `a/` and `a/b/`. */
-function enclosingFolders(path: string): readonly string[] {
+export function enclosingFolders(path: string): readonly string[] {
   const boundaries = [...path.matchAll(/^|\//g)]
   return boundaries.map((match) => path.slice(0, match.index + match[0].length))
 }
 
-function describeChoice(project: string, best: string, others: readonly string[]): readonly string[] {
-  // A whole repository also has each project in `solutions/` and `tests/`, which is not worth a remark.
-  const rivals = others.filter((parent) => rankOf(parent) === rankOf(best) || rankOf(parent) === ranks.other)
-  const remarks = rivals.map((parent) => describeIgnored(parent + project, `${best}${project} was used instead`))
-
-  if (rankOf(best) === ranks.solutionsOrTests) {
-    remarks.push(`${oneLine(best + project)} was used because it is the only copy of ${project}`)
-  }
-  return remarks
-}
-
-const languageFolder = new RegExp(`(^|/)projects/(${languages.join("|")})/`)
-
-/** The other folders of a repository that was handed in whole. */
-const courseFolder = /(^|\/)(workshop|docs|tests|solutions|sealed)\//
-
-/**
- * Returns a remark about source files that are outside the projects' folders, but have the same name as a file inside.
- * Such a file may be a correction that was uploaded beside the old archive, or be in a copy such as `04-the-log-v2/`.
- */
-function describeLooseFiles(all: readonly SubmittedFile[]): readonly string[] {
-  const code = all.map(({ path }) => path).filter((path) => /\.(ts|py|go)$/.test(path))
-  const isInProject = (path: string): boolean => projectFolder.test(path) || languageFolder.test(path)
-  const names = new Set(code.filter(isInProject).map((path) => posix.basename(path)))
-
-  const outside = code.filter((path) => !isInProject(path) && !courseFolder.test(path))
-  const loose = outside.filter((path) => names.has(posix.basename(path)))
-  if (loose.length === 0) return []
-
-  const list = formatSome(loose.map((path) => oneLine(path)))
-  return [`outside the projects' folders, ${list} cannot replace a file in them; move any correction there`]
-}
-
 /** If only one project is being graded, treats a standalone `index.ts` as that project. */
-function mapLoneIndex(
-  all: readonly SubmittedFile[],
-  wanted: readonly Stage[],
-  remarks: string[],
-): readonly PathMapping[] {
+function mapLoneIndex(all: readonly SubmittedFile[], wanted: readonly Stage[]): readonly PathMapping[] {
   const lone = all.map(({ path }) => path).filter((path) => /(^|\/)index\.ts$/.test(path))
   const [index] = lone.toSorted((a, b) => depthOf(a) - depthOf(b))
   const [only, ...more] = wanted
-  if (index !== undefined && only && more.length === 0) {
-    return [{ from: index.slice(0, -"index.ts".length), to: `projects/${only.name}/` }]
-  }
+  if (index === undefined || !only || more.length > 0) return []
 
-  const problem = all.length === 0 ? "is empty" : `contains ${formatSome(all.map(({ path }) => oneLine(path)))}`
-  const hint = index === undefined ? "" : "; a standalone index.ts is accepted only when a single project is collected"
-  remarks.push(`no project folder such as \`04-the-log/\`: the submission ${problem}${hint}`)
-  return []
+  return [{ from: index.slice(0, -"index.ts".length), to: `projects/${only.name}/` }]
 }

@@ -1,9 +1,10 @@
 /** Reads zip and tar archives that students have submitted, within limits on their size. */
 import { isUtf8 } from "node:buffer"
-import { readdirSync } from "node:fs"
+import { readdirSync, readFileSync } from "node:fs"
+import { gunzipSync } from "node:zlib"
 import AdmZip from "adm-zip"
-import { list } from "tar"
-import { hasCode, writeFiles } from "../../../lib/files.ts"
+import { Parser } from "tar"
+import { hasCode, hashOf, writeFiles } from "../../../lib/files.ts"
 
 export interface SubmittedFile {
   readonly path: string
@@ -15,7 +16,7 @@ export interface SubmittedFile {
 }
 
 /** Running totals for a submission's archives. */
-export interface UnpackTotals {
+interface UnpackTotals {
   entries: number
   bytes: number
 }
@@ -27,45 +28,113 @@ const maxBytes = 2 ** 30
  * Adds to the running totals, and throws if they exceed the limits. The total size is limited, since even small
  * archives can expand enormously and all files from tar archives are held in memory.
  */
-function addToTotal(unpacked: UnpackTotals, entries: number, bytes: number): void {
+export function addToTotal(unpacked: UnpackTotals, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
   if (unpacked.entries > maxEntries || unpacked.bytes > maxBytes) throw new Error("it is too large")
 }
 
-const extension = /\.(zip|tar|tgz|tar\.gz)$/i
+/** Whether a name is that of an archive, even in a format that we cannot read. */
+export const isArchive = (name: string): boolean => /\.(zip|tar|tgz|gz|7z|rar|xz|bz2|zst)$/i.test(name)
 
-export const isArchive = (name: string): boolean => extension.test(name)
-export const withoutExtension = (name: string): string => name.replace(extension, "")
+/** How each format begins. A name says less: Canvas turns a second `a.tar.gz` into `a.tar-1.gz`, for example. */
+const signatures = {
+  zip: /^PK(\x03\x04|\x05\x06)/,
+  gzip: /^\x1f\x8b/,
+  tar: /^.{256}\0ustar/s,
+  unsupported: /^(7z\xbc\xaf|Rar!\x1a|\xfd7zXZ|BZh\d1AY|\x28\xb5\x2f\xfd)/,
+}
+
+const tarBlockBytes = 512
+
+const startOf = (bytes: Buffer): string => bytes.toString("latin1", 0, tarBlockBytes)
+
+export const startsLikeArchive = (bytes: Buffer): boolean =>
+  Object.values(signatures).some((signature) => signature.test(startOf(bytes)))
 
 /**
- * Returns the files selected by `wanted`. Throws on an invalid archive. The libraries ensure that no file exceeds its
- * declared size.
+ * Returns the files selected by `wanted`. Throws if the archive is damaged or in another format, and so does reading a
+ * file that is damaged.
  */
 export function openArchive(
-  file: string,
+  bytes: Buffer,
   wanted: (path: string) => boolean,
   unpacked: UnpackTotals = { entries: 0, bytes: 0 },
 ): readonly SubmittedFile[] {
   addToTotal(unpacked, 0, 0) // throws if earlier archives have passed the limit: even listing this one takes time
-  const files = /\.zip$/i.test(file) ? listZip(file, unpacked) : listTar(file, wanted, unpacked)
-  return files.filter(({ path }) => wanted(path))
+  if (signatures.zip.test(startOf(bytes))) return listZip(bytes, unpacked).filter(({ path }) => wanted(path))
+
+  const tar = signatures.gzip.test(startOf(bytes)) ? gunzip(bytes, unpacked) : bytes
+  if (!signatures.tar.test(startOf(tar))) throw new Error("it is neither a zip file nor a tar file")
+  return listTar(tar, wanted, unpacked)
+}
+
+const damaged = "it is damaged or incomplete"
+
+/** The libraries' own messages, such as "No END header found", would mean nothing to a student. */
+function unlessDamaged<T>(read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    throw new Error(damaged, { cause: error })
+  }
+}
+
+function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
+  try {
+    const plain = gunzipSync(bytes, { maxOutputLength: maxBytes })
+    unpacked.bytes += plain.length
+    return plain
+  } catch (error) {
+    if (hasCode(error, ["ERR_BUFFER_TOO_LARGE"])) addToTotal(unpacked, 0, Infinity)
+    throw new Error(damaged, { cause: error })
+  }
 }
 
 /** Unix programs store a file's type in the top four bits of its zip attributes: see `S_IFLNK` in stat(2). */
 const symbolicLinkType = 0o12
 
-function listZip(file: string, unpacked: UnpackTotals): readonly SubmittedFile[] {
+function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[] {
   const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeName }
-  const zip = new AdmZip(file, { decoder })
+  const zip = unlessDamaged(() => new AdmZip(bytes, { decoder }))
   addToTotal(unpacked, zip.getEntryCount(), 0)
 
-  const entries = zip.getEntries().filter(({ isDirectory }) => !isDirectory)
-  return entries.map((entry) => {
+  const entries = unlessDamaged(() => zip.getEntries())
+  if (!hasIntactDirectory(bytes, entries)) throw new Error(damaged)
+
+  const files = entries.filter(({ isDirectory }) => !isDirectory)
+  return files.map((entry) => {
     const { attr, size, time } = entry.header
     const isLink = attr >>> 28 === symbolicLinkType
     const path = entry.entryName.replaceAll("\\", "/") // some Windows programs write backslashes
-    return { path, size, time: time.getTime(), read: isLink ? null : () => entry.getData() }
+    return { path, size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
+  })
+}
+
+function readEntry(entry: AdmZip.IZipEntry): Buffer {
+  if (entry.header.encrypted) throw new Error("it needs a password")
+
+  const bytes = unlessDamaged(() => entry.getData())
+  if (bytes.length !== entry.header.size) throw new Error(damaged)
+  return bytes
+}
+
+/** Offsets in a zip file's records: see sections 4.3.7 and 4.3.16 of PKWARE's APPNOTE.TXT. */
+const zipOffsets = { nameLength: 26, name: 30, entriesOnDisk: 8, entriesInTotal: 10 }
+
+/**
+ * No checksum covers a zip file's directory, so damage there can rename or hide a file. But the format has the number
+ * of entries and each name twice, and we can compare them.
+ */
+function hasIntactDirectory(bytes: Buffer, entries: readonly AdmZip.IZipEntry[]): boolean {
+  const numberAt = (offset: number): number => unlessDamaged(() => bytes.readUInt16LE(offset))
+
+  const end = bytes.lastIndexOf("PK\x05\x06")
+  if (numberAt(end + zipOffsets.entriesOnDisk) !== numberAt(end + zipOffsets.entriesInTotal)) return false
+
+  return entries.every(({ header: { offset }, rawEntryName }) => {
+    const name = bytes.subarray(offset + zipOffsets.name).subarray(0, numberAt(offset + zipOffsets.nameLength))
+    return name.equals(rawEntryName)
   })
 }
 
@@ -90,25 +159,28 @@ export function listFolder(folder: Buffer): readonly (readonly [name: string, pa
   return names.map((name) => [decodeName(name), Buffer.concat([folder, Buffer.from("/"), name])])
 }
 
-function listTar(file: string, wanted: (path: string) => boolean, unpacked: UnpackTotals): readonly SubmittedFile[] {
+function listTar(bytes: Buffer, wanted: (path: string) => boolean, unpacked: UnpackTotals): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
 
-  list({
-    file,
-    sync: true,
+  const parser = new Parser({
     strict: true,
     onReadEntry: (entry) => {
       const { path, size, type, mtime } = entry
       addToTotal(unpacked, 1, size)
-      if (type === "Directory" || !wanted(path)) return
 
       const pieces: Buffer[] = []
+      entry.on("data", (piece) => pieces.push(piece))
+      if (type === "Directory" || !wanted(path)) return
+
       const isOrdinary = type === "File" || type === "OldFile"
-      if (isOrdinary) entry.on("data", (piece) => pieces.push(piece))
       found.push({ path, size, time: mtime?.getTime() ?? 0, read: isOrdinary ? () => Buffer.concat(pieces) : null })
     },
   })
+  parser.end(bytes)
 
+  // A file that was cut off between two entries is valid, except that it lacks the empty block at the end.
+  const isComplete = bytes.subarray(-tarBlockBytes).every((byte) => byte === 0)
+  if (!isComplete) throw new Error(damaged)
   return found
 }
 
@@ -118,6 +190,12 @@ function listTar(file: string, wanted: (path: string) => boolean, unpacked: Unpa
  */
 export const badPathCodes = ["EEXIST", "EISDIR", "ENOTDIR", "ENAMETOOLONG", "EILSEQ", "ERR_INVALID_ARG_VALUE"]
 
+/** File systems allow 255 bytes, which a platform can exceed when it puts the student's name before the file's. */
+function shortenName(name: string): string {
+  const bytes = Buffer.from(name)
+  return bytes.length <= 255 ? name : `${bytes.toString("utf8", 0, 200)}${hashOf(name).slice(0, 8)}${name.slice(-8)}`
+}
+
 /**
  * Unpacks a class's archive into a folder. Students choose the names of their files, so a file is left out if its path
  * could lead into a classmate's folder, or cannot be written.
@@ -125,9 +203,9 @@ export const badPathCodes = ["EEXIST", "EISDIR", "ENOTDIR", "ENAMETOOLONG", "EIL
 export function unpackInto(folder: string, file: string): void {
   const goesOnlyDown = (path: string): boolean => !path.split("/").includes("..")
 
-  for (const { path, read } of openArchive(file, goesOnlyDown)) {
+  for (const { path, read } of openArchive(readFileSync(file), goesOnlyDown)) {
     try {
-      if (read !== null) writeFiles(folder, [[path, read()]])
+      if (read !== null) writeFiles(folder, [[path.split("/").map(shortenName).join("/"), read()]])
     } catch (error) {
       if (!hasCode(error, badPathCodes)) throw error
     }

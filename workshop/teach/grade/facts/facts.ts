@@ -3,28 +3,41 @@
  * no score in it, so no setting can make it out of date. Times are in milliseconds since 1970.
  */
 import * as z from "zod"
+import { hashOf } from "../../../lib/files.ts"
+import type { ClassList } from "../../people/class-list.ts"
 import { person } from "../../people/person.ts"
 import { testRecord } from "./test-record.ts"
 
 /** A submission's files, keyed by paths that start with `projects/`. */
 export type ProjectFiles = ReadonlyMap<string, Buffer>
 
+/** The places where work can be found that its student may not have meant to hand in, or may not have written. */
+export const doubtfulPlaces = ["never pushed", "shared repository", "other branch", "misplaced file"] as const
+
 /** The reasons why work must not simply count as its author's, and as on time. The instructor then has to decide. */
-export const doubts = ["never pushed", "shared repository", "marked late"] as const
+const doubts = [...doubtfulPlaces, "marked late", "late in Moodle"] as const
 
 export type Doubt = (typeof doubts)[number]
 
-/** What a collection found for one student, or for a pair. */
+/** One thing that a collection found for a student, or for a pair. An upload with several versions has several. */
 const entry = z.object({
   /** The authors, as the source names them. The roster says who they are. */
   authors: z.array(person).readonly(),
   /** The submission's id, which is a digest of its files. `null` if the project is not among the files. */
   submission: z.string().nullable(),
+  /** What we could not read or place. Such an entry has an id, so that a decision can name it, but nothing to run. */
+  unreadable: z.string().optional(),
+  /** The id of the copy of the upload, as it came. */
+  upload: z.string().optional(),
   /** When it was handed in, if the platform says so. */
   time: z.number().nullable(),
   commit: z.string().nullable(),
   /** The address of the git repository that the work is from, if any. For a clone, it ends in `#branch`. */
   repository: z.string().nullable(),
+  /** The branch, if it is not the one that the instructor's clone follows. */
+  branch: z.string().optional(),
+  /** Says which file we have moved to make this version, if that is its doubt. */
+  misplaced: z.string().optional(),
   doubt: z.enum(doubts).optional(),
   /** Notes on the files for the feedback, such as which were ignored and why. */
   remarks: z.array(z.string()).readonly(),
@@ -43,6 +56,21 @@ export const collection = z.object({
   fetched: z.array(z.string()).readonly(),
   entries: z.array(entry).readonly(),
 })
+
+/** Release 6.0.0 recorded an upload that it could not read as if nothing had come, but with one of these remarks. */
+const remarkOnUnreadable = /it cannot be unpacked|^no project folder .* the submission contains/
+
+export function withUnreadableMarked(old: Collection): Collection {
+  const entries = old.entries.map((each): Entry => {
+    const unreadable = each.remarks.find((remark) => remarkOnUnreadable.test(remark))
+    if (each.submission !== null || unreadable === undefined) return each
+    return { ...each, submission: hashOf(`${old.project} ${unreadable}`).slice(0, 16), unreadable, remarks: [] }
+  })
+  return { ...old, entries }
+}
+
+/** Whom an alias has stood for in a project: see `score/aliases.ts`. */
+export const membership = z.object({ alias: z.string(), project: z.number(), members: z.array(person).readonly() })
 
 /** One run of a suite on a submission. */
 export const result = z.object({
@@ -69,6 +97,7 @@ export const examMarking = z.object({
 
 export type Entry = Readonly<z.infer<typeof entry>>
 export type Collection = Readonly<z.infer<typeof collection>>
+export type Membership = Readonly<z.infer<typeof membership>>
 export type Result = Readonly<z.infer<typeof result>>
 export type MarkedPaper = Readonly<z.infer<typeof markedPaper>>
 export type ExamMarking = Readonly<z.infer<typeof examMarking>>
@@ -81,10 +110,16 @@ export interface RunId {
   readonly conditions: string
 }
 
-/** All facts of a course at one moment. Collections and markings are sorted by their time. */
+/** All facts of a course at one moment. Each list is sorted by time. */
 export interface Facts {
   readonly collections: readonly Collection[]
   readonly markings: readonly ExamMarking[]
+  readonly memberships: readonly Membership[]
+  /** The versions of the roster that were Moodle's grading worksheets, which have the times of submissions. */
+  readonly worksheets: readonly ClassList[]
+  /** Returns `undefined` if this copy of the course folder lacks the submission. */
+  readonly filesOf: (project: number, submission: string) => ProjectFiles | undefined
+  readonly pathOfUpload: (entry: Entry) => string | undefined
   /** There are several results if two machines ran the same submission. They are in the same order everywhere. */
   readonly resultsOf: (run: RunId) => readonly Result[]
 }

@@ -8,6 +8,7 @@ import { writeAtomically } from "#host/files"
 import { formatCsv, parseCsv, readText } from "../../csv.ts"
 import { formatPerson, type Person } from "../../people/person.ts"
 import type { Gradebook } from "../score/gradebook.ts"
+import type { ProjectScore } from "../score/project-score.ts"
 import { formatTime } from "../settings/times.ts"
 import { formatGrades, identityColumns } from "./grades-csv.ts"
 import { describeBriefly } from "./sentences.ts"
@@ -25,7 +26,7 @@ export interface ScoreChange {
 
 export const changesFile = "changes.csv"
 
-/** The last score of each cell that is pending now. New tests or seeds make a score pending before they move it. */
+/** What each cell was before it began to wait for a run. New tests or seeds make a score wait before they move it. */
 const beforePendingFile = ".before-pending.csv"
 
 interface Cell {
@@ -38,9 +39,11 @@ interface Cell {
 
 const keyOf = ({ student, id, email }: Person): string => email ?? id ?? student
 
+const placeOf = (key: string, column: string): string => JSON.stringify([key, column])
+
 /** If a cell comes twice, the later one is kept. */
 const byPlace = (cells: readonly Cell[]): ReadonlyMap<string, Cell> =>
-  new Map(cells.map((cell) => [JSON.stringify([cell.key, cell.column]), cell]))
+  new Map(cells.map((cell) => [placeOf(cell.key, cell.column), cell]))
 
 function cellsIn(grades: string): readonly Cell[] {
   const [heading = [], ...rows] = parseCsv("grades.csv", grades)
@@ -73,30 +76,39 @@ function lastKnownScores(out: string): readonly Cell[] {
       column,
       score,
     }))
-    return [...beforePending, ...cellsIn(read("grades.csv")).filter(({ score }) => !["", "pending"].includes(score))]
+    return [...cellsIn(read("grades.csv")), ...beforePending]
   } catch {
     return [] // a spreadsheet has saved the file in another format, and it is about to be replaced anyway
   }
 }
 
-function noteOn({ rows }: Gradebook, { key, column }: Cell): string {
-  const row = rows.find(({ student }) => keyOf(student) === key)
-  const score = row?.projects.find(({ project }) => `project ${project.stage.n}` === column)
-  return score ? describeBriefly(score) : ""
+/** The projects' scores, by their places in the table. */
+function scoresIn({ rows }: Gradebook): ReadonlyMap<string, ProjectScore> {
+  const entries = rows.flatMap(({ student, projects }) =>
+    projects.map((score) => [placeOf(keyOf(student), `project ${score.project.stage.n}`), score] as const),
+  )
+  return new Map(entries)
 }
 
 /** Compares a gradebook with the scores in `out`, and appends the changes to `changes.csv` there. */
 export function recordChanges(out: string, gradebook: Gradebook): readonly ScoreChange[] {
+  const known = byPlace(lastKnownScores(out))
   const now = byPlace(cellsIn(formatGrades(gradebook)))
+  const scores = scoresIn(gradebook)
+
   const changes: ScoreChange[] = []
   const stillPending: (readonly string[])[] = []
 
-  for (const [place, cell] of byPlace(lastKnownScores(out))) {
-    const { key, student, column, score: before } = cell
+  for (const [place, { key, student, column }] of new Map([...known, ...now])) {
+    const before = known.get(place)?.score ?? ""
     const after = now.get(place)?.score || "removed"
+    const score = scores.get(place)
 
-    if (after === "pending") stillPending.push([key, student, column, before])
-    else if (after !== before) changes.push({ student, column, before, after, note: noteOn(gradebook, cell) })
+    if (score?.outcome.kind === "pending" && score.outcome.waitsFor === "run") {
+      stillPending.push([key, student, column, before])
+    } else if (before !== "" && after !== before) {
+      changes.push({ student, column, before, after, note: score ? describeBriefly(score) : "" })
+    }
   }
 
   writeAtomically(join(out, beforePendingFile), formatCsv(stillPending))

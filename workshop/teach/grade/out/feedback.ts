@@ -1,15 +1,22 @@
 /** Formats a student's feedback as Markdown. Every number in it is on the scale of the project's points. */
-import { formatProgress } from "../../../course/required.ts"
 import { linesOf } from "../../../lib/text/lines.ts"
 import { clip } from "../../../lib/text/style.ts"
 import { withoutSecrets } from "../run/secrets.ts"
-import { commonFailureOf, requiredAndOptionalIn } from "../run/test-records.ts"
+import { commonFailureOf } from "../run/test-records.ts"
 import type { Gradebook, Row } from "../score/gradebook.ts"
-import type { GradedProject, GradedSubmission, ProjectScore, Submission } from "../score/project-score.ts"
+import { isDone, isNotStarted, type ProjectScore } from "../score/project-score.ts"
+import type { GradedProject, GradedSubmission, Submission, Verdict } from "../score/submissions.ts"
 import type { Settings } from "../settings/settings.ts"
-import { describeFirst, formatCauses, quoted, type TestedProject } from "./failures.ts"
+import { describeArithmetic, describeUncounted } from "./arithmetic.ts"
+import { describeFirst, escaped, formatCauses, quoted, type TestedProject } from "./failures.ts"
 import { formatCap, formatCapFeedback } from "./safety.ts"
-import { describeOtherSubmission, describeTiming, formatProjectHeading, formatScore } from "./sentences.ts"
+import {
+  describeOtherSubmission,
+  describeOutcome,
+  describeTiming,
+  formatOutcome,
+  formatProjectHeading,
+} from "./sentences.ts"
 
 /** The room for the list of projects, so that it fits on a screen of 24 lines and 80 columns. */
 const screen = { lines: 22, columns: 78 }
@@ -24,7 +31,7 @@ export function formatFeedback(gradebook: Gradebook, row: Row): string {
 }
 
 function formatHeading({ project, outcome }: ProjectScore): string {
-  return `Project ${formatProjectHeading(project.stage)}: ${formatScore(outcome.score, project.points)}`
+  return `Project ${formatProjectHeading(project.stage)}: ${formatOutcome(outcome, project.points)}`
 }
 
 /** Every title and message in the feedback comes through here, so that private tests and seeds reach no student. */
@@ -37,22 +44,23 @@ function visibleTests({ showPrivate }: Settings, { project, best }: ProjectScore
  * Formats the start of the feedback: each project's score and its first thing to fix, on one screen, and then the
  * remarks about the submitted files.
  */
-export function formatOverview({ settings, totalPoints }: Gradebook, row: Row): string {
+export function formatOverview({ settings }: Gradebook, row: Row): string {
   const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / row.projects.length) - 1)
   const projects = row.projects.flatMap((score) => formatOverviewItem(settings, score, adviceLines))
-  const lines = [`# ${row.student.student}: ${formatScore(row.total, totalPoints)}`, "", ...projects]
+  const lines = [`# ${row.student.student}: ${formatOutcome(row.total.outcome, row.total.points)}`, "", ...projects]
 
   const remarks = [...new Set(row.projects.flatMap((score) => score.remarks))]
-  if (remarks.length > 0) lines.push("", "About your files:", "", ...remarks.map((remark) => `- ${remark}`))
+  if (remarks.length > 0) lines.push("", "About your files:", "", ...remarks.map((remark) => `- ${escaped(remark)}`))
   return lines.join("\n") + "\n"
 }
 
 function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines: number): readonly string[] {
   const { outcome, best } = score
   const heading = `**${formatHeading(score)}**`
-  if (outcome.kind === "pending") return [`- ${heading}. Your instructor has yet to settle this score.`]
+  if (outcome.score === undefined) return [`- ${heading}.`]
   if (outcome.kind === "set by hand") return [`- ${heading}, set by hand.`]
   if (!best) return [`- ${heading}. Nothing that counts was handed in.`]
+  if (isNotStarted(best.verdict)) return [`- ${heading}. Not started.`]
 
   const notes = [heading, best.lateness.penaltyPercent > 0 && "late", formatCap(best.verdict)].filter(Boolean)
   const lines = linesOf(describeFirst(visibleTests(settings, score)), screen.columns)
@@ -63,37 +71,49 @@ function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines
 
 /** Formats the feedback on one of the projects in a student's row. */
 export function formatProjectFeedback(settings: Settings, row: Row, score: ProjectScore): string {
-  const { outcome, best, project } = score
-  if (outcome.kind === "pending") {
-    return "This score is waiting for a test run, or for a decision by your instructor. Nothing that you handed in is lost.\n"
-  }
+  const { outcome, best } = score
+  const explanation = describeOutcome(score, settings.timeZone)
+  const paragraphs = explanation === undefined ? [] : [`${escaped(explanation)}\n`]
 
-  const paragraphs: string[] = []
-  if (outcome.kind === "set by hand") paragraphs.push(`Your instructor has set this score by hand: ${outcome.reason}\n`)
-  if (!best && !score.submissions.some((submission) => isKnownToStudent(submission, project))) {
-    paragraphs.push(`Nothing was handed in for project ${project.stage.n}.\n`)
+  if (outcome.kind === "pending") {
+    const advice = score.open.some(isAboutFiles)
+      ? " You can help by handing in your files again, each in its place."
+      : ""
+    paragraphs.push(`Your instructor will settle this.${advice}\n`)
   }
-  if (best) paragraphs.push(formatSummary(settings, score, best))
+  if (outcome.score === undefined) return paragraphs.join("\n")
+
+  if (best && outcome.kind === "set by hand") paragraphs.push("It replaces the following score from the tests.\n")
+  if (best) paragraphs.push(...formatSummary(settings, score, best))
   paragraphs.push(...formatOtherSubmissions(settings, score))
   if (!best) return paragraphs.join("\n")
 
   // An error that also occurs in an earlier project is not explained twice.
-  const before = row.projects.slice(0, row.projects.indexOf(score)).filter((each) => each.outcome.kind !== "pending")
+  const before = row.projects.slice(0, row.projects.indexOf(score)).filter((each) => each.outcome.score !== undefined)
   const earlier = before.map((each) => visibleTests(settings, each))
   return [...paragraphs, ...formatTests(settings, score, best, earlier)].join("\n")
 }
 
-function formatSummary({ timeZone }: Settings, { project }: ProjectScore, best: GradedSubmission): string {
-  const { commit } = best.sighting.entry
-  const { dropped } = project.settings
+const isAboutFiles = ({ sighting: { entry } }: Submission): boolean =>
+  entry.unreadable !== undefined || entry.misplaced !== undefined
 
+function formatSummary(settings: Settings, { project }: ProjectScore, best: GradedSubmission): readonly string[] {
+  const { commit } = best.sighting.entry
   const sentences = [
-    `Result: ${formatProgress(requiredAndOptionalIn(best.verdict.tests))}.`,
-    dropped.length > 0 && `Not counted, for anybody: ${dropped.join(", ")}.`,
+    `Result: ${describeResult(best.verdict)}.`,
     commit !== null && `Commit ${commit.slice(0, 12)}.`,
-    describeTiming(best, timeZone),
+    !isNotStarted(best.verdict) && describeTiming(best, settings.timeZone),
   ]
-  return `${sentences.filter(Boolean).join(" ")}\n`
+
+  const steps = describeArithmetic(best, project, settings).map((step) => `- ${step}`)
+  const uncounted = describeUncounted(best.verdict.tests, project)
+  const paragraphs = [sentences.filter(Boolean).join(" "), steps.join("\n"), uncounted.join(" ")]
+  return paragraphs.filter(Boolean).map((paragraph) => `${paragraph}\n`)
+}
+
+function describeResult(verdict: Verdict): string {
+  if (isNotStarted(verdict)) return "not started"
+  return isDone(verdict) ? "done" : "not done yet"
 }
 
 /** `--watch` can collect dozens of versions, and a student only wonders about the recent ones. */
@@ -111,7 +131,11 @@ function formatOtherSubmissions(
   { project, submissions, best }: ProjectScore,
 ): readonly string[] {
   const later = submissions.slice(submissions.findIndex(({ id }) => id === best?.id) + 1)
-  const newer = later.filter((submission) => isKnownToStudent(submission, project)).slice(-maxOtherSubmissions)
+  const isOfSameUpload = ({ sighting, standing }: Submission): boolean =>
+    sighting.collection === best?.sighting.collection && standing.kind !== "void"
+  const newer = later
+    .filter((submission) => isKnownToStudent(submission, project) && !isOfSameUpload(submission))
+    .slice(-maxOtherSubmissions)
   if (newer.length === 0) return []
 
   const lines = newer.map((submission) => `- ${describeOtherSubmission(submission, project, timeZone)}\n`)
@@ -133,26 +157,13 @@ function formatTests(
   if (commonFailure !== undefined) {
     const same = earlier.find(({ tests }) => commonFailureOf(tests) === commonFailure)
     if (same) return [`No test could run, for the same reason as in project ${same.stage}.\n`]
-    return [
-      `No test could run:\n\n${quoted(commonFailure)}\n${formatBuiltOnReferenceNote(settings, own, commonFailure)}`,
-    ]
+    return [`No test could run:\n\n${quoted(commonFailure)}\n`]
   }
 
   const sections = [...formatCapFeedback(score.project, best), ...formatCauses(own, earlier)]
-  const unwritten = own.tests.filter((test) => test.unwritten).length
-  if (unwritten === own.tests.length) sections.push("Not started.\n")
-  else if (unwritten > 0) sections.push(`Tests of code that is not written yet: ${unwritten}.\n`)
+  const unwritten = own.tests.filter((test) => test.unwritten && !test.isOptional && test.points > 0).length
+  if (unwritten > 0 && !isNotStarted(best.verdict)) {
+    sections.push(`Required tests of code that is not written yet: ${unwritten}.\n`)
+  }
   return sections
-}
-
-/**
- * Returns a note for a project that fails to load only because it was built on the reference solutions; otherwise an
- * empty string. That happens if the project imports something that the student has added to an earlier project.
- */
-function formatBuiltOnReferenceNote({ earlierProjects }: Settings, { stage }: TestedProject, failure: string): string {
-  const isAboutReference = earlierProjects === "reference" && failure.includes("solutions/")
-  if (!isAboutReference) return ""
-
-  const why = "This project was built on the reference solutions, which lack any exports that you have added to yours."
-  return `\n${why} To see the same, run \`npx workshop test ${stage} --on reference\`.\n`
 }

@@ -1,10 +1,18 @@
 /** Formats the scores as tables: `grades.csv` for a spreadsheet, and the files that Canvas and Moodle import. */
 import { formatCsv, type CsvRow } from "../../csv.ts"
 import { hasMoodleId } from "../../people/person.ts"
-import type { Roster } from "../../people/roster.ts"
+import {
+  canvasHeadingFor,
+  canvasIdentityColumns,
+  canvasTitleOf,
+  excusedInCanvas,
+  isExcusedInCanvas,
+  isFromCanvas,
+} from "../../people/canvas.ts"
 import type { Collection } from "../facts/facts.ts"
-import { totalOf, type ExamScore, type Gradebook, type Row } from "../score/gradebook.ts"
-import type { GradedProject } from "../score/project-score.ts"
+import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"
+import { cellOf } from "../score/outcome.ts"
+import type { GradedProject } from "../score/submissions.ts"
 
 /** The columns of `grades.csv` that say who a row is about. */
 export const identityColumns = ["student", "id", "email"]
@@ -12,12 +20,7 @@ export const identityColumns = ["student", "id", "email"]
 /** Whether a file in `out/` is one to upload to Canvas or Moodle. */
 export const isForPlatform = (name: string): boolean => /^(canvas(-.+)?|moodle-[\d-]+)\.csv$/.test(name)
 
-/** A student who has not sat an exam gets an empty cell, since what that means is for the instructor to decide. */
-function examCell({ outcome }: ExamScore): string | number {
-  return outcome.kind === "missing" ? "" : (outcome.score ?? "pending")
-}
-
-export function formatGrades({ projects, exams, rows, totalPoints }: Gradebook): string {
+export function formatGrades({ projects, exams, rows }: Gradebook): string {
   const heading = [
     ...identityColumns,
     ...projects.map(({ stage }) => `project ${stage.n}`),
@@ -30,10 +33,10 @@ export function formatGrades({ projects, exams, rows, totalPoints }: Gradebook):
     row.student.student,
     row.student.id ?? "",
     row.student.email ?? "",
-    ...row.projects.map(({ outcome }) => outcome.score ?? "pending"),
-    row.total ?? "pending",
-    totalPoints,
-    ...row.exams.flatMap((score) => [examCell(score), score.exam.points]),
+    ...row.projects.map(({ outcome }) => cellOf(outcome)),
+    cellOf(row.total.outcome),
+    row.total.points,
+    ...row.exams.flatMap(({ exam, outcome }) => [outcome ? cellOf(outcome) : "", exam.points]),
   ])
 
   return formatCsv([heading, ...lines])
@@ -48,36 +51,37 @@ export function formatForCanvas(gradebook: Gradebook): ReadonlyMap<string, strin
   const files = new Map<string, string>()
   if (!isFromCanvas(gradebook.roster)) return files
 
-  const projects = gradebook.projects.map(({ stage, points }, i) => {
-    return { title: `Project ${stage.n}`, points, scoreIn: (row: Row) => row.projects[i]?.outcome.score }
-  })
+  // Where Canvas has excused a student, the cell says so again, which changes nothing there.
+  function assignment(column: number | string, points: number, scoreIn: (row: Row) => number | undefined) {
+    const title = canvasTitleOf(column)
+    const isExcused = ({ student }: Row): boolean => isExcusedInCanvas(gradebook.roster, student, title)
+    const cellIn = (row: Row) => scoreIn(row) ?? (isExcused(row) ? excusedInCanvas : undefined)
+    return { column, title, points, cellIn }
+  }
+
+  const projects = gradebook.projects.map(({ stage, points }, i) =>
+    assignment(stage.n, points, (row) => row.projects[i]?.outcome.score),
+  )
   if (projects.length > 0) files.set("canvas.csv", formatCanvasFile(gradebook, projects))
 
-  // Each exam has a file of its own, so that a student who has not sat it still gets their projects' scores.
+  // A student who is left out of that file for one project must still get their other scores.
+  const leftOut = gradebook.rows.filter((row) => projects.some(({ cellIn }) => cellIn(row) === undefined))
+  for (const project of projects.filter(({ cellIn }) => leftOut.some((row) => cellIn(row) !== undefined))) {
+    files.set(`canvas-project-${project.column}.csv`, formatCanvasFile(gradebook, [project]))
+  }
+
   for (const [i, { name, points }] of gradebook.exams.entries()) {
-    const exam = { title: name, points, scoreIn: (row: Row) => examScoreIfSat(row.exams[i]) }
+    const exam = assignment(name, points, (row) => row.exams[i]?.outcome?.score)
     files.set(`canvas-${name}.csv`, formatCanvasFile(gradebook, [exam]))
   }
 
   return files
 }
 
-function examScoreIfSat(score: ExamScore | undefined): number | undefined {
-  return score?.outcome.kind === "missing" ? undefined : score?.outcome.score
-}
-
-const canvasIdentityColumns = ({ heading }: Roster): readonly string[] =>
-  heading.slice(0, heading.indexOf("Section") + 1)
-
-function isFromCanvas(roster: Roster): boolean {
-  const identity = canvasIdentityColumns(roster)
-  return identity.includes("ID") && ["Student", "LastName"].includes(identity[0] ?? "")
-}
-
 interface CanvasAssignment {
   readonly title: string
   readonly points: number
-  readonly scoreIn: (row: Row) => number | undefined
+  readonly cellIn: (row: Row) => number | string | undefined
 }
 
 function formatCanvasFile({ roster, rows }: Gradebook, assignments: readonly CanvasAssignment[]): string {
@@ -89,7 +93,7 @@ function formatCanvasFile({ roster, rows }: Gradebook, assignments: readonly Can
 
   for (const row of rows) {
     // An empty cell would erase the score in Canvas, so a student who lacks one of the scores is left out.
-    const scores = assignments.map(({ scoreIn }) => scoreIn(row))
+    const scores = assignments.map(({ cellIn }) => cellIn(row))
     if (!scores.every((score) => score !== undefined)) continue
 
     const who = identity.map((_, i) => row.student.cells[i] ?? "")
@@ -97,15 +101,6 @@ function formatCanvasFile({ roster, rows }: Gradebook, assignments: readonly Can
   }
 
   return formatCsv(lines)
-}
-
-/** Canvas exports an assignment as "Project 4 (77)", with its id. Without an id, the importer goes by the title. */
-function canvasHeadingFor(title: string, { heading }: Roster): string {
-  const hasTitle = (exported: string): boolean =>
-    exported.replace(/ \(\d+\)$/, "").toLowerCase() === title.toLowerCase()
-
-  const [match = title, ...others] = heading.filter(hasTitle)
-  return others.length === 0 ? match : title
 }
 
 /**
@@ -126,7 +121,11 @@ export function formatForMoodle({ projects, rows, authors }: Gradebook): Readonl
 
     const lines = rows.flatMap(({ student, projects: scores }): readonly CsvRow[] => {
       const id = ids.get(student)
-      const grade = totalOf(scores.filter(({ project }) => assignment.includes(project)))
+      const parts = scores.filter(({ project }) => assignment.includes(project))
+
+      // Moodle would take a sum without an excused project for a low one.
+      const hasAllNumbers = parts.every(({ outcome }) => outcome.score !== undefined)
+      const grade = hasAllNumbers ? totalOf(parts).outcome.score : undefined
       return id && grade !== undefined ? [[id, student.student, grade, ""]] : []
     })
 

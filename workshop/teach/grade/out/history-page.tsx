@@ -4,19 +4,19 @@ import { formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import type { ExamScore, Gradebook, Row } from "../score/gradebook.ts"
-import type { ProjectScore, Submission } from "../score/project-score.ts"
-import type { Settings } from "../settings/settings.ts"
+import type { ProjectScore } from "../score/project-score.ts"
+import type { Submission } from "../score/submissions.ts"
 import { causesOf, type Cause } from "./causes.ts"
-import { describeOutcome, describeSubmission } from "./history.ts"
+import { describeSubmission } from "./history.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import { FailedTest, formatPage } from "./page.tsx"
-import { describeStanding, formatScore } from "./sentences.ts"
+import { describeOutcome, describeStanding, formatOutcome } from "./sentences.ts"
 
 /** These paths are in `out/`. The pages are not in `students/`, since they show private tests. */
 export const historyPath = ({ folderName }: Student): string => `history/${folderName}.html`
 export const historyStylesPath = "history/styles.css"
 
-export function formatHistoryPage({ settings, totalPoints }: Gradebook, row: Row): string {
+export function formatHistoryPage(gradebook: Gradebook, row: Row): string {
   const feedback = `../students/${encodeURIComponent(row.student.folderName)}/feedback.md`
   const links = (
     <>
@@ -27,10 +27,11 @@ export function formatHistoryPage({ settings, totalPoints }: Gradebook, row: Row
   const content = (
     <>
       <p class="soft">
-        Total: {formatScore(row.total, totalPoints)}. This page shows your private tests, so it is not for the student.
+        Total: {formatOutcome(row.total.outcome, row.total.points)}. This page shows your private tests, so it is not
+        for the student.
       </p>
       {row.projects.map((score) => (
-        <ProjectHistory score={score} settings={settings} />
+        <ProjectHistory score={score} gradebook={gradebook} />
       ))}
       {row.exams.map((score) => (
         <ExamHistory score={score} />
@@ -43,23 +44,23 @@ export function formatHistoryPage({ settings, totalPoints }: Gradebook, row: Row
 
 interface ProjectProps {
   readonly score: ProjectScore
-  readonly settings: Settings
+  readonly gradebook: Gradebook
 }
 
-function ProjectHistory({ score, settings }: ProjectProps) {
+function ProjectHistory({ score, gradebook }: ProjectProps) {
   const { project, outcome, submissions, best, remarks } = score
-  const explanation = describeOutcome(score)
+  const explanation = describeOutcome(score, gradebook.settings.timeZone)
   const causes = best ? causesOf(best.verdict.tests) : []
 
   return (
     <>
       <h2 id={`project-${project.stage.n}`}>
-        {titleOf(project.stage)} <span>{formatScore(outcome.score, project.points)}</span>
+        {titleOf(project.stage)} <span>{formatOutcome(outcome, project.points)}</span>
       </h2>
       {explanation !== undefined && <p>{explanation}</p>}
       <ol class="timeline">
         {submissions.map((submission) => (
-          <SubmissionItem submission={submission} score={score} settings={settings} />
+          <SubmissionItem submission={submission} score={score} gradebook={gradebook} />
         ))}
       </ol>
       {remarks.map((remark) => (
@@ -74,7 +75,7 @@ function ProjectHistory({ score, settings }: ProjectProps) {
   )
 }
 
-function SubmissionItem({ submission, score, settings }: ProjectProps & { readonly submission: Submission }) {
+function SubmissionItem({ submission, score, gradebook }: ProjectProps & { readonly submission: Submission }) {
   const counts = score.outcome.kind === "scored" && submission.id === score.best?.id
 
   return (
@@ -82,7 +83,7 @@ function SubmissionItem({ submission, score, settings }: ProjectProps & { readon
       <p>
         <code>{submission.id}</code> <b>{describeStanding(submission, score)}</b>
       </p>
-      <p class="soft">{describeSubmission(submission, settings).join(" ")}</p>
+      <p class="soft">{describeSubmission(submission, score.project, gradebook).join(" ")}</p>
     </li>
   )
 }
@@ -103,13 +104,12 @@ function Failure({ cause, isOpen }: { readonly cause: Cause; readonly isOpen: bo
 }
 
 function ExamHistory({ score: { exam, outcome } }: { readonly score: ExamScore }) {
-  const points = outcome.kind === "missing" ? "no answers" : formatScore(outcome.score, exam.points)
   return (
     <>
       <h2>
-        {exam.name} <span>{points}</span>
+        {exam.name} <span>{formatOutcome(outcome, exam.points)}</span>
       </h2>
-      {outcome.kind === "set by hand" && <p>Set by hand: {outcome.reason}</p>}
+      {outcome && "reason" in outcome && <p>Set by hand: {outcome.reason}</p>}
     </>
   )
 }

@@ -2,18 +2,20 @@
  * What keeps a gradebook from being complete, and what the instructor can do about each thing. The terminal and the
  * report show the same list.
  */
-import { count } from "../../../lib/text/style.ts"
+import { count, formatList, formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook } from "../score/gradebook.ts"
-import type { ProjectScore, Submission } from "../score/project-score.ts"
-import { doubtDescriptions } from "./sentences.ts"
+import type { ProjectScore } from "../score/project-score.ts"
+import type { Submission } from "../score/submissions.ts"
+import { formatTime } from "../settings/times.ts"
+import { describeUndecided, formatScore } from "./sentences.ts"
 
 export interface OpenQuestion {
   /** What is the matter, and what to do. */
   readonly text: string
-  /** A line for each case. Where a setting is the answer, it is a line for `course.yaml`. */
+  /** A line or two for each case. Where a setting is the answer, they can be copied to `course.yaml`. */
   readonly cases: readonly string[]
 }
 
@@ -22,13 +24,23 @@ interface StudentsSubmission extends Submission {
   readonly score: ProjectScore
 }
 
-function allSubmissions({ rows }: Gradebook): readonly StudentsSubmission[] {
-  return rows.flatMap(({ student, projects }) =>
-    projects.flatMap((score) => score.submissions.map((submission) => ({ ...submission, student, score }))),
+function allScores({ rows }: Gradebook): readonly Pick<StudentsSubmission, "student" | "score">[] {
+  return rows.flatMap(({ student, projects }) => projects.map((score) => ({ student, score })))
+}
+
+/** The submissions that a score is waiting for. */
+function openSubmissions(gradebook: Gradebook): readonly StudentsSubmission[] {
+  return allScores(gradebook).flatMap((whose) => whose.score.open.map((submission) => ({ ...submission, ...whose })))
+}
+
+/** While a run is missing, its result may yet make a decision unnecessary. */
+function undecided(gradebook: Gradebook): readonly StudentsSubmission[] {
+  return openSubmissions(gradebook).filter(
+    ({ score: { outcome } }) => outcome.kind === "pending" && outcome.waitsFor === "decision",
   )
 }
 
-const describeWhose = ({ student, score }: StudentsSubmission): string =>
+const describeWhose = ({ student, score }: Pick<StudentsSubmission, "student" | "score">): string =>
   `${formatPerson(student)}, project ${score.project.stage.n}`
 
 /** Names a student for `course.yaml`. JSON's quotes are also YAML's. */
@@ -37,6 +49,7 @@ const quoteStudent = ({ student, id, email }: Student): string => JSON.stringify
 export function openQuestions(gradebook: Gradebook, problems: readonly RunProblem[]): readonly OpenQuestion[] {
   const questions = [
     aboutUnknownAuthors(gradebook),
+    aboutUnreadable(gradebook),
     aboutDoubts(gradebook),
     ...describeProblems(gradebook, problems),
     aboutUntried(gradebook, problems),
@@ -45,24 +58,65 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
   return questions.filter(({ cases }) => cases.length > 0)
 }
 
-export function aboutUnknownAuthors({ unknownAuthors }: Gradebook): OpenQuestion {
+export function aboutUnknownAuthors(gradebook: Gradebook): OpenQuestion {
+  const waiting = allScores(gradebook).filter(
+    ({ score }) => score.outcome.kind === "pending" && score.open.length === 0,
+  )
+  const names = [...new Set(waiting.map(({ student }) => formatPerson(student)))]
+  const effect =
+    names.length > 0 ? ` Until then, there is no score for ${formatSome(names)}, whose work it could be.` : ""
+
   return {
-    text: 'The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or copy these names to "aliases" or "ignored" in course.yaml. Until then, students who seem to have handed in nothing are pending.',
-    cases: unknownAuthors.map((author) => JSON.stringify(formatPerson(author))),
+    text: `The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or copy these names to "aliases" or "ignored" in course.yaml.${effect}`,
+    cases: gradebook.unknownAuthors.map((author) => JSON.stringify(formatPerson(author))),
+  }
+}
+
+function formatSetting({ id, student }: StudentsSubmission, answer: string): string {
+  return `- { submission: ${id}, student: ${quoteStudent(student)}, ${answer} }`
+}
+
+function aboutUnreadable(gradebook: Gradebook): OpenQuestion {
+  const cases = undecided(gradebook).flatMap((submission) => {
+    const { standing, sighting, score } = submission
+    if (standing.kind !== "unreadable") return []
+
+    // Giving the repaired copy its time may settle this too, so that is asked first.
+    if (score.open.some((other) => other.standing.kind === "in doubt")) return []
+
+    const copy = gradebook.pathOfUpload(sighting.entry)
+    const where = copy === undefined ? `It came from ${sighting.collection.source}.` : `It is kept as ${copy}.`
+    const rest = score.best ? ` The rest gets ${formatScore(score.best.verdict.score, score.project.points)}.` : ""
+    return [
+      `# ${describeWhose(submission)}: ${standing.reason}.`,
+      `# ${where}${rest}`,
+      formatSetting(submission, "reason: Unreadable"),
+    ]
+  })
+
+  return {
+    text: 'These uploads could not be read or placed, so there is no score. Either repair one in a folder with the student\'s name, such as ../repaired/NAME/, and collect ../repaired. Or, to grade the student without it, copy its line to "void" in course.yaml.',
+    cases,
   }
 }
 
 function aboutDoubts(gradebook: Gradebook): OpenQuestion {
-  const cases = allSubmissions(gradebook).flatMap(({ id, student, sighting, standing, score }) => {
-    if (standing.kind !== "in doubt" || score.outcome.kind !== "pending") return []
-    if (standing.verdict.score <= (score.best?.verdict.score ?? 0)) return []
+  const cases = undecided(gradebook).flatMap((submission) => {
+    const { standing, sighting, score } = submission
+    if (standing.kind !== "in doubt") return []
 
-    const why = `collection ${sighting.collection.id}: ${doubtDescriptions[standing.doubt]}`
-    return `- { submission: ${id}, student: ${quoteStudent(student)}, … } # ${why}`
+    const { id, time } = sighting.collection
+    const earned = formatScore(standing.verdict.score, score.project.points)
+    const instead = score.best ? `, instead of ${score.best.verdict.score}` : ""
+    return [
+      `# ${describeWhose(submission)}: ${describeUndecided(submission)}.`,
+      `# It would get ${earned}${instead}. It was collected at ${formatTime(time, gradebook.settings.timeZone)}, in ${id}.`,
+      formatSetting(submission, "time: YYYY-MM-DD HH:MM"),
+    ]
   })
 
   return {
-    text: 'These submissions would raise a score, and wait for your decision. In course.yaml, put each one under "times", with the time at which it came, or under "void", with a reason. If the same goes for all that is new in its collection, name that instead.',
+    text: 'These submissions would raise a score, and wait for your decision. To let one count, copy its line to "times" in course.yaml, and fill in when the student handed it in. Otherwise, copy it to "void", with a "reason" in place of the time.',
     cases,
   }
 }
@@ -70,7 +124,7 @@ function aboutDoubts(gradebook: Gradebook): OpenQuestion {
 function aboutExams({ rows }: Gradebook): OpenQuestion {
   const cases = rows.flatMap(({ student, exams }) =>
     exams
-      .filter(({ outcome }) => outcome.kind === "pending")
+      .filter(({ outcome }) => outcome?.kind === "pending")
       .map(({ exam }) => `${formatPerson(student)}, ${exam.name}`),
   )
   return {
@@ -79,11 +133,8 @@ function aboutExams({ rows }: Gradebook): OpenQuestion {
   }
 }
 
-/** The submissions that a score is waiting for. One that is overruled by a score set by hand holds up nothing. */
 function awaited(gradebook: Gradebook): readonly StudentsSubmission[] {
-  return allSubmissions(gradebook).filter(
-    ({ standing, score }) => standing.kind === "not run" && score.outcome.kind === "pending",
-  )
+  return openSubmissions(gradebook).filter(({ standing }) => standing.kind === "not run")
 }
 
 /** Says why some of the submissions that this run tried have no result. */
@@ -126,12 +177,44 @@ function countByProject(submissions: readonly StudentsSubmission[]): readonly st
   )
 }
 
-/** Names the submissions for which two runs gave different verdicts. They have a score, so nothing waits for them. */
-export function aboutInconsistent(gradebook: Gradebook): OpenQuestion {
+/** What the instructor should know, although nothing waits for a decision. */
+export function notices(gradebook: Gradebook): readonly OpenQuestion[] {
+  const all = [aboutNotDue(gradebook), aboutFormerTeams(gradebook), aboutInconsistent(gradebook)]
+  return all.filter(({ cases }) => cases.length > 0)
+}
+
+function aboutNotDue(gradebook: Gradebook): OpenQuestion {
+  const byDeadline = new Map<string, readonly string[]>()
+
+  for (const { student, score } of allScores(gradebook)) {
+    if (score.outcome.kind !== "not due") continue
+
+    const deadline = `project ${score.project.stage.n}, ${formatTime(score.outcome.due, gradebook.settings.timeZone)}`
+    byDeadline.set(deadline, [...(byDeadline.get(deadline) ?? []), formatPerson(student)])
+  }
+
+  return {
+    text: "These students still had time when you collected the class's work, and have no score. Collect all of it again after their deadline.",
+    cases: [...byDeadline].map(([deadline, names]) => `${deadline}: ${formatSome(names)}`),
+  }
+}
+
+function aboutFormerTeams({ authors }: Gradebook): OpenQuestion {
+  return {
+    text: 'These teams have changed, and their earlier work stays with the members of that time. To confirm or correct that, name the projects under "aliases", as in: team-1: { 4: [ada, ben], 5-11: [ada, cleo] }',
+    cases: [...authors.aliases.formerTeams.values()].map(
+      ({ alias, project, students }) => `${alias}, project ${project}: ${formatList(students.map(formatPerson))}`,
+    ),
+  }
+}
+
+function aboutInconsistent(gradebook: Gradebook): OpenQuestion {
   const isInconsistent = ({ standing }: Submission): boolean =>
     standing.kind === "graded" && standing.verdict.isInconsistent
   return {
     text: "Two runs gave different verdicts for these submissions. The better one is used.",
-    cases: allSubmissions(gradebook).filter(isInconsistent).map(describeWhose),
+    cases: allScores(gradebook)
+      .filter(({ score }) => score.submissions.some(isInconsistent))
+      .map(describeWhose),
   }
 }

@@ -6,15 +6,17 @@ import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { ExamScore, Gradebook } from "../score/gradebook.ts"
-import type { GradedProject, ProjectScore } from "../score/project-score.ts"
+import { cellOf } from "../score/outcome.ts"
+import type { ProjectScore } from "../score/project-score.ts"
+import type { GradedProject } from "../score/submissions.ts"
 import { formatTime } from "../settings/times.ts"
 import { rulesBrokenIn } from "./causes.ts"
 import { historyPath } from "./history-page.tsx"
-import { aboutInconsistent, openQuestions } from "./open-questions.ts"
+import { notices, openQuestions } from "./open-questions.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import { FailedTest, formatPage } from "./page.tsx"
 import { formatCap } from "./safety.ts"
-import { formatProjectHeading, formatScore, stateOf, states, type State } from "./sentences.ts"
+import { formatOutcome, formatProjectHeading, stateOf, states, type State } from "./sentences.ts"
 import { obstaclesIn, summarize, type Obstacle } from "./statistics.ts"
 
 const maxObstacles = 5
@@ -61,10 +63,9 @@ export function formatReportPage(gradebook: Gradebook, problems: readonly RunPro
 }
 
 function OpenQuestions({ gradebook, problems }: SectionProps & { readonly problems: readonly RunProblem[] }) {
-  const all = [...openQuestions(gradebook, problems), aboutInconsistent(gradebook)]
-  const withCases = all.filter(({ cases }) => cases.length > 0)
+  const all = [...openQuestions(gradebook, problems), ...notices(gradebook)]
 
-  return withCases.map(({ text, cases }) => (
+  return all.map(({ text, cases }) => (
     <div class="question">
       <p>
         <Prose text={text} />
@@ -202,7 +203,8 @@ function Scores({ gradebook: { projects, exams, rows, totalPoints } }: SectionPr
               <StudentLink student={row.student} />
             </th>
             <td>
-              <b>{row.total ?? "pending"}</b>
+              <b>{cellOf(row.total.outcome)}</b>
+              {row.total.points !== totalPoints && <small>of {row.total.points}</small>}
             </td>
             {row.projects.map((score) => (
               <ProjectCell score={score} />
@@ -220,7 +222,7 @@ function Scores({ gradebook: { projects, exams, rows, totalPoints } }: SectionPr
 /** The words in a cell say the same as its colour. */
 function ProjectCell({ score }: { readonly score: ProjectScore }) {
   const state = stateOf(score)
-  if (state === "pending") return <td class="pending">pending</td>
+  if (score.outcome.score === undefined) return <td class={classOf(state)}>{state}</td>
 
   const isLate = state !== "by hand" && (score.best?.lateness.days ?? 0) > 0
   const notes = [state !== "done" && state !== "unfinished" && state, isLate && "late"].filter(Boolean)
@@ -234,8 +236,8 @@ function ProjectCell({ score }: { readonly score: ProjectScore }) {
 }
 
 function ExamCell({ score: { outcome } }: { readonly score: ExamScore }) {
-  if (outcome.kind === "missing") return <td>–</td>
-  if (outcome.kind === "pending") return <td class="pending">pending</td>
+  if (!outcome) return <td>–</td>
+  if (outcome.score === undefined) return <td class={classOf(outcome.kind)}>{outcome.kind}</td>
   if (outcome.kind === "scored") return <td>{outcome.score}</td>
   return (
     <td class="by-hand">
@@ -309,7 +311,7 @@ function WallCell({ score }: { readonly score: ProjectScore }) {
   return (
     <td class={classOf(state)}>
       {state === "done" && "✔ "}
-      {formatScore(score.outcome.score, score.project.points)} {cap !== undefined && <small>{cap}</small>}
+      {formatOutcome(score.outcome, score.project.points)} {cap !== undefined && <small>{cap}</small>}
     </td>
   )
 }

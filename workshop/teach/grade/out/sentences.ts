@@ -1,35 +1,76 @@
 /** The sentences about scores and submissions that the feedback, the report and the terminal share. */
-import { isComplete } from "../../../course/required.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
-import { requiredAndOptionalIn } from "../run/test-records.ts"
 import type { ReasonToDecide } from "../score/doubt.ts"
 import type { Arrival } from "../score/lateness.ts"
-import type { GradedProject, ProjectScore, Submission } from "../score/project-score.ts"
+import type { Outcome } from "../score/outcome.ts"
+import { isDone, isNotStarted, type ProjectScore } from "../score/project-score.ts"
+import type { GradedProject, Submission } from "../score/submissions.ts"
 import { formatTime } from "../settings/times.ts"
 
 export const formatProjectHeading = ({ n, title }: Stage): string => `${n} ${title}`
 
-/** Formats a score as `8 of 10`, or says that it is pending. */
-export function formatScore(score: number | undefined, points: number): string {
-  return score === undefined ? "pending" : `${score} of ${points}`
+export const formatScore = (score: number, points: number): string => `${score} of ${points}`
+
+/** Formats an outcome as `8 of 10`, or names its state if it has no number. Only an exam can lack an outcome. */
+export function formatOutcome(outcome: Outcome | undefined, points: number): string {
+  if (!outcome) return "no answers"
+  return outcome.score === undefined ? outcome.kind : formatScore(outcome.score, points)
 }
 
-/** How far a student is with a project, in the order in which the summaries list them. */
-export const states = ["done", "unfinished", "unsafe", "nothing", "by hand", "pending"] as const
+/** The outcomes as the summaries list them, with the scored ones divided by how far the work has got. */
+export const states = ["done", "unfinished", "unsafe", "nothing", "by hand", "not due", "excused", "pending"] as const
 
 export type State = (typeof states)[number]
 
 export function stateOf({ outcome, best }: ProjectScore): State {
-  if (outcome.kind === "pending") return "pending"
+  if (outcome.score === undefined) return outcome.kind
   if (outcome.kind === "set by hand") return "by hand"
+  if (!best || isNotStarted(best.verdict)) return "nothing"
+  if (best.verdict.tests.some(({ unsafe }) => unsafe)) return "unsafe"
+  return isDone(best.verdict) ? "done" : "unfinished"
+}
 
-  const tests = best?.verdict.tests ?? []
-  if (tests.every(({ unwritten }) => unwritten)) return "nothing"
-  if (tests.some(({ unsafe }) => unsafe)) return "unsafe"
+/** Explains an outcome to the student or to the instructor. A scored one is explained by its arithmetic instead. */
+export function describeOutcome(score: ProjectScore, timeZone: string): string | undefined {
+  const { outcome, submissions, project, open } = score
 
-  // A bonus can make up for the points of a required test, but not for its failure.
-  return isComplete(requiredAndOptionalIn(tests).required) ? "done" : "unfinished"
+  switch (outcome.kind) {
+    case "scored":
+      return undefined
+    case "set by hand":
+      return `The instructor has set this score by hand: ${outcome.reason}`
+    case "excused":
+      return `This project is excused, and is left out of the total: ${outcome.reason}`
+    case "not due":
+      return `No work had come when this project was last collected, which was before the deadline of ${formatTime(outcome.due, timeZone)} (${timeZone}).`
+    case "missing": {
+      const hasHandedIn = submissions.some(({ foundIn }) => foundIn.length > 0)
+      return `Nothing${hasHandedIn ? " that counts" : ""} was handed in for project ${project.stage.n}.`
+    }
+    case "pending": {
+      const reasons = open.length > 0 ? new Set(open.map(describeUndecided)) : ["some work has no known author"]
+      return `There is no score yet, because ${[...reasons].join(", and ")}.`
+    }
+  }
+}
+
+/** Says why a submission keeps a score pending. */
+export function describeUndecided({ standing, sighting }: Submission): string {
+  if (standing.kind === "unreadable") return standing.reason
+  if (standing.kind !== "in doubt") return "a submission has not been run yet"
+
+  const { branch = "", misplaced = "" } = sighting.entry
+  const descriptions: Readonly<Record<ReasonToDecide, string>> = {
+    "never pushed": "the clone has work that was never pushed",
+    "shared repository": "another student's clone is of the same repository",
+    "other branch": `there is work on the branch "${branch}", which is not merged`,
+    "misplaced file": misplaced,
+    "marked late": "Canvas says that the work was late, but not how late",
+    "late in Moodle": "the work seems late in Moodle's worksheet, whose times do not fit the course's deadline",
+    "after the deadline": "work has turned up since a collection after the deadline, and its time is not known",
+  }
+  return descriptions[standing.doubt]
 }
 
 function describeArrival(arrival: Arrival, timeZone: string): string {
@@ -80,6 +121,8 @@ export function describeOtherSubmission(submission: Submission, { points }: Grad
       return `${name} would get ${formatScore(standing.verdict.score, points)}${lateness.penaltyPercent > 0 ? " after its late penalty" : ""}.`
     case "not run":
       return `${name} has not been graded.`
+    case "unreadable":
+      return `${name} could not be graded in full.`
     case "closed":
       return `${name} came too late. ${describeTiming(submission, timeZone)}`
     case "void":
@@ -87,16 +130,14 @@ export function describeOtherSubmission(submission: Submission, { points }: Grad
   }
 }
 
-export const doubtDescriptions: Readonly<Record<ReasonToDecide, string>> = {
-  "never pushed": "it is in the clone, but was never pushed",
-  "shared repository": "another student's clone is of the same repository",
-  "marked late": "Canvas says that it was late, but not how late",
-  "after the deadline": "it has no time, and was not there when you collected after the deadline",
-}
-
 /** Tells the instructor what became of a submission, and why. */
-export function describeStanding({ id, standing }: Submission, { outcome, best, project }: ProjectScore): string {
+export function describeStanding(submission: Submission, { outcome, best, project, open }: ProjectScore): string {
+  const { id, standing } = submission
+  const need = open.includes(submission) ? "waits for your decision" : "needs no decision"
+
   switch (standing.kind) {
+    case "unreadable":
+      return `could not be graded, and ${need}: ${standing.reason}`
     case "void":
       return `void: ${standing.reason}`
     case "closed":
@@ -104,13 +145,15 @@ export function describeStanding({ id, standing }: Submission, { outcome, best, 
     case "not run":
       return "has not been run yet"
     case "in doubt":
-      return `would get ${formatScore(standing.verdict.score, project.points)}, but waits for your decision: ${doubtDescriptions[standing.doubt]}`
+      return `would get ${formatScore(standing.verdict.score, project.points)}, and ${need}: ${describeUndecided(submission)}`
     case "graded":
       break
   }
 
   const score = formatScore(standing.verdict.score, project.points)
   if (outcome.kind === "set by hand") return `${score}, but the score set by hand counts`
+  if (outcome.kind === "excused") return `${score}, but the student is excused`
+  if (outcome.kind === "not due") return "not started"
   if (id !== best?.id) return `${score}, which is no better than ${best?.id ?? ""}`
   return outcome.kind === "pending"
     ? `${score}, the best so far`
@@ -120,6 +163,8 @@ export function describeStanding({ id, standing }: Submission, { outcome, best, 
 /** Says in a few words what a score comes from, as in `unsafe, 2 days late`. */
 export function describeBriefly(score: ProjectScore): string {
   const { outcome, best, deadline } = score
+  if (outcome.score === undefined) return ""
+  if (outcome.kind === "missing" && score.submissions.length > 0) return "nothing that counts"
   if (outcome.kind !== "scored" || !best || deadline.due === undefined) return stateOf(score)
 
   const { days } = best.lateness

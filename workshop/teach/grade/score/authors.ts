@@ -4,6 +4,7 @@ import { foldCase, formatPerson, hasMoodleId, type Person } from "../../people/p
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Facts } from "../facts/facts.ts"
 import type { SettingPath, Settings } from "../settings/settings.ts"
+import { Aliases } from "./aliases.ts"
 
 /** The texts by which the settings can name an author, from the most exact to the least. */
 function namesOf(author: Person): readonly string[] {
@@ -11,10 +12,14 @@ function namesOf(author: Person): readonly string[] {
   return names.filter((name) => name !== null).map(foldCase)
 }
 
+/** `Ben Marsh` may well be somebody who is missing from the roster, and not the student whose login is `ben`. */
+const fullName = /^\p{Lu}\p{Ll}+,?( \p{Lu}[\p{L}.'-]*)+$/u
+
 export class Authors {
+  readonly aliases: Aliases
+
   readonly #roster: Roster
   readonly #settings: Settings
-  readonly #aliases = new Map<string, readonly Student[]>()
   readonly #ignored: ReadonlySet<string>
   /** The students that each author stands for. An author that nobody could identify is not in here. */
   readonly #students = new Map<Person, readonly Student[]>()
@@ -22,22 +27,22 @@ export class Authors {
   readonly #byAuthorsName = new Map<string, Set<Student>>()
 
   /** @throws UsageError if an alias names nobody on the roster */
-  constructor(roster: Roster, settings: Settings, { collections, markings }: Facts) {
+  constructor(roster: Roster, settings: Settings, { collections, markings, memberships }: Facts) {
     this.#roster = roster
     this.#settings = settings
     this.#ignored = new Set(settings.ignored.map(foldCase))
 
-    for (const [alias, names] of Object.entries(settings.aliases)) {
-      const students = names.flatMap((name) => this.named(name, ["aliases", alias]))
-      this.#aliases.set(foldCase(alias), students)
-    }
+    this.aliases = new Aliases(settings, roster, memberships, (name, path) => this.named(name, path))
 
-    for (const { entries } of collections) this.#identifyAll(entries.flatMap(({ authors }) => authors))
+    for (const { entries, project } of collections) {
+      const authors = entries.flatMap((entry) => entry.authors)
+      this.#identifyAll(authors, project)
+    }
     for (const { papers } of markings) this.#identifyAll(papers.map(({ author }) => author))
   }
 
-  /** @param authors  all authors of one source */
-  #identifyAll(authors: readonly Person[]): void {
+  /** @param authors  all authors of one collection, or of one exam */
+  #identifyAll(authors: readonly Person[], project?: number): void {
     const variantsOf = new Map<string, Set<string>>()
     for (const author of authors) {
       const variants = variantsOf.get(author.student) ?? new Set()
@@ -46,7 +51,7 @@ export class Authors {
 
     for (const author of authors) {
       const hasNamesake = (variantsOf.get(author.student)?.size ?? 0) > 1
-      const students = this.#identify(author, hasNamesake)
+      const students = this.#identify(author, hasNamesake, project)
       if (students) this.#students.set(author, students)
 
       for (const name of namesOf(author)) {
@@ -75,18 +80,31 @@ export class Authors {
     }
   }
 
-  #identify(author: Person, hasNamesake: boolean): readonly Student[] | undefined {
+  #identify(author: Person, hasNamesake: boolean, project: number | undefined): readonly Student[] | undefined {
     const names = namesOf(author)
-    const alias = names.find((name) => this.#aliases.has(name))
+    const alias = names.find((name) => this.aliases.has(name, project))
 
     // An alias for a mere name must not take the work of a namesake whom the roster knows by their id or address.
     const isOnlyForName = alias === foldCase(author.student) && alias !== foldCase(formatPerson(author))
     const student = this.#roster.identify(author, hasNamesake)
-    if (alias !== undefined && !(isOnlyForName && student)) return this.#aliases.get(alias)
+    if (alias !== undefined && !(isOnlyForName && student)) return this.aliases.studentsOf(alias, project)
 
     // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.
     if (student) return [student]
-    return names.some((name) => this.#ignored.has(name)) ? [] : undefined
+    if (names.some((name) => this.#ignored.has(name))) return []
+
+    // An exam paper has the name that the roster had, so a part of that name says nothing.
+    const candidates = project === undefined ? [] : this.candidatesFor(author)
+    return candidates.length === 1 ? candidates : undefined
+  }
+
+  /** The students that the name of a folder, a file or a branch points to. */
+  candidatesFor({ student: name, id, email }: Person): readonly Student[] {
+    const isFromPlatform = email !== null || id !== null
+    if (isFromPlatform) return []
+
+    const named = this.#roster.named(name)
+    return named.length > 0 || fullName.test(name) ? named : this.#roster.mentionedIn(name)
   }
 
   /**

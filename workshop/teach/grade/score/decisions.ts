@@ -2,12 +2,15 @@
  * Applies the instructor's exceptions to particular students and submissions. An exception that would have no effect is
  * an error, because whoever wrote it believes that it has one.
  */
-import type { Student } from "../../people/roster.ts"
+import { canvasTitleOf, isExcusedInCanvas } from "../../people/canvas.ts"
+import type { Roster, Student } from "../../people/roster.ts"
 import type { Collection, Entry, Facts } from "../facts/facts.ts"
 import type { Extension, SettingPath, Settings, Target } from "../settings/settings.ts"
 import { formatTime } from "../settings/times.ts"
 import type { Authors } from "./authors.ts"
 import { moves } from "./lateness.ts"
+import type { Outcome } from "./outcome.ts"
+import { scoreFor } from "./points.ts"
 
 type HandScore = Settings["scores"][number]
 
@@ -16,6 +19,7 @@ type Resolved<Setting> = Setting & { readonly students: readonly Student[] }
 
 export class Decisions {
   readonly #settings: Settings
+  readonly #roster: Roster
   readonly #authors: Authors
   readonly #facts: Facts
 
@@ -25,7 +29,8 @@ export class Decisions {
   readonly #times: readonly Resolved<Settings["times"][number]>[]
 
   /** @throws UsageError with the line of a setting that does not fit the roster or the facts */
-  constructor(settings: Settings, authors: Authors, facts: Facts) {
+  constructor(settings: Settings, roster: Roster, authors: Authors, facts: Facts) {
+    this.#roster = roster
     this.#settings = settings
     this.#authors = authors
     this.#facts = facts
@@ -47,19 +52,32 @@ export class Decisions {
     return forProject.filter(({ students }) => students.some((student) => authors.includes(student)))
   }
 
-  /** @param column  a project's number, or an exam's name */
-  handScoreOf(student: Student, column: number | string): HandScore | undefined {
-    return this.#scores.find(
+  /**
+   * The outcome that the instructor has set, in `course.yaml` or by excusing the student in Canvas.
+   * @param column  a project's number, or an exam's name
+   */
+  outcomeOf(student: Student, column: number | string, points: number): Outcome | undefined {
+    const hand = this.#scores.find(
       ({ students, project, exam }) => students.includes(student) && (project ?? exam) === column,
     )
+    if (hand) {
+      const { score, reason } = hand
+      if (score === "excused") return { kind: "excused", reason }
+      return { kind: "set by hand", score: scoreFor(score, points), reason }
+    }
+
+    const isExcused = isExcusedInCanvas(this.#roster, student, canvasTitleOf(column))
+    return isExcused ? { kind: "excused", reason: "Canvas's gradebook says so." } : undefined
   }
 
   whyCollectionIsVoid({ id }: Collection): string | undefined {
     return this.#void.find(({ collection }) => collection === id)?.reason
   }
 
-  whySubmissionIsVoid(student: Student, id: string): string | undefined {
-    return this.#void.find(({ submission, students }) => submission === id && students.includes(student))?.reason
+  voidSubmissionsOf(student: Student): readonly { readonly submission: string; readonly reason: string }[] {
+    return this.#void.flatMap(({ submission, students, reason }) =>
+      submission !== undefined && students.includes(student) ? [{ submission, reason }] : [],
+    )
   }
 
   /**
@@ -96,13 +114,15 @@ export class Decisions {
     const { errorAt, bonusPercent } = this.#settings
     const { project, exam } = score
 
-    if (project !== undefined && !this.#facts.collections.some((collection) => collection.project === project)) {
+    // A student is often excused in advance.
+    const isCollected = this.#facts.collections.some((collection) => collection.project === project)
+    if (project !== undefined && !isCollected && score.score !== "excused") {
       throw errorAt([...path, "project"], `project ${project} has not been collected yet`)
     }
     if (exam !== undefined && !this.#facts.markings.some(({ name }) => name === exam)) {
       throw errorAt([...path, "exam"], `no exam named "${exam}" has been marked yet`)
     }
-    if (Math.round(100 * score.score) > 100 + bonusPercent) {
+    if (score.score !== "excused" && Math.round(100 * score.score) > 100 + bonusPercent) {
       throw errorAt([...path, "score"], `expected at most the full points and the bonus of ${bonusPercent}%`)
     }
 

@@ -2,7 +2,7 @@
  * Finds the submissions that may or may not deserve their score. A guess either way could be wrong without anybody
  * noticing, so such a score is pending until the instructor gives the submission a time, or voids it.
  */
-import type { Collection, Doubt } from "../facts/facts.ts"
+import { doubtfulPlaces, type Collection, type Doubt } from "../facts/facts.ts"
 import type { Arrival, Deadline, Sighting } from "./lateness.ts"
 
 export type ReasonToDecide = Doubt | "after the deadline"
@@ -25,18 +25,24 @@ export function doubtAbout(
   collections: readonly Collection[],
 ): ReasonToDecide | undefined {
   const { id, sighting, arrival, deadline } = evidence
-  if (arrival.kind === "exact") return undefined
+  if (arrival.kind === "exact" && arrival.by === "instructor") return undefined
 
   const { doubt } = sighting.entry
-  const hasDeadline = (deadline.due ?? deadline.closes) !== undefined
-  if (doubt === "marked late" && hasDeadline) return doubt
+  if (isFromDoubtfulPlace(id, studentsSightings)) return doubt
+  if (arrival.kind === "exact") return undefined
 
-  // Work from a doubtful clone is cleared as soon as it is also found in a proper place.
-  const doubts = studentsSightings.filter(({ entry }) => entry.submission === id).map(({ entry }) => entry.doubt)
-  if (doubts.every((each) => each === "never pushed" || each === "shared repository")) return doubt
+  // A platform knows nothing of our extensions, and what we had before the student's own deadline cannot be late.
+  const mayBeLate = sighting.collection.time > (deadline.due ?? deadline.closes ?? Infinity)
+  if (mayBeLate && (doubt === "marked late" || doubt === "late in Moodle")) return doubt
 
   const isSuspect = arrival.kind === "unknown" && turnedUpLater(evidence, studentsSightings, collections)
   return isSuspect ? "after the deadline" : undefined
+}
+
+/** Work from a doubtful place is cleared as soon as it is also found in a proper one. */
+function isFromDoubtfulPlace(id: string, studentsSightings: readonly Sighting[]): boolean {
+  const own = studentsSightings.filter(({ entry }) => entry.submission === id)
+  return own.every(({ entry }) => doubtfulPlaces.some((place) => place === entry.doubt))
 }
 
 /**

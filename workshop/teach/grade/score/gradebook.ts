@@ -11,8 +11,11 @@ import type { Course } from "../settings/course-folder.ts"
 import { defaultPoints, type Settings } from "../settings/settings.ts"
 import { Authors } from "./authors.ts"
 import { Decisions } from "./decisions.ts"
-import { roundToHundredths, scoreFor } from "./points.ts"
-import { scoreProject, type GradedProject, type Outcome, type OwnSighting, type ProjectScore } from "./project-score.ts"
+import { withMoodleTimes } from "./moodle-times.ts"
+import { sumOf, type Outcome, type OutOf } from "./outcome.ts"
+import { roundToHundredths } from "./points.ts"
+import { scoreProject, type ProjectScore } from "./project-score.ts"
+import type { GradedProject, OwnSighting } from "./submissions.ts"
 
 interface GradedExam {
   readonly name: string
@@ -23,8 +26,8 @@ interface GradedExam {
 
 export interface ExamScore {
   readonly exam: GradedExam
-  /** `missing` means that no answers of this student have been marked. */
-  readonly outcome: Outcome
+  /** `undefined` if no answers of this student have been marked. What that means is for the instructor to decide. */
+  readonly outcome: Outcome | undefined
 }
 
 /** One student's scores, in the order of the gradebook's projects and exams. */
@@ -32,8 +35,8 @@ export interface Row {
   readonly student: Student
   readonly projects: readonly ProjectScore[]
   readonly exams: readonly ExamScore[]
-  /** The sum of the projects' scores. `undefined` while one is pending, since a sum would count it as 0. */
-  readonly total: number | undefined
+  /** The sum of the projects' scores. */
+  readonly total: OutOf
 }
 
 export interface Gradebook {
@@ -50,27 +53,37 @@ export interface Gradebook {
   readonly collections: readonly (Collection & { readonly voidReason: string | undefined })[]
   /** The authors who are not on the roster, and whose work is therefore not scored. */
   readonly unknownAuthors: readonly Person[]
+  readonly pathOfUpload: Facts["pathOfUpload"]
 }
 
 /** @throws UsageError with the line of a setting that does not fit the roster or the facts */
-export function computeGradebook(course: Course, roster: Roster, facts: Facts): Gradebook {
+export function computeGradebook(course: Course, roster: Roster, stored: Facts): Gradebook {
   const { settings } = course
+  const worksheets = [...stored.worksheets, roster.classList]
+  const facts = { ...stored, collections: withMoodleTimes(stored.collections, worksheets, settings) }
+
   const authors = new Authors(roster, settings, facts)
-  const decisions = new Decisions(settings, authors, facts)
+  const decisions = new Decisions(settings, roster, authors, facts)
 
   const projects = gradedProjects(settings, facts, decisions)
   const exams = gradedExams(facts)
   const isUnknown = (author: Person): boolean => authors.studentsOf(author) === undefined
 
   const columns = projects.map((project) => {
-    const hasUnknownAuthors = authorsIn(project).some(isUnknown)
-    const sightings = sightingsByStudent(project, facts, authors)
-    return { context: { course, facts, decisions, project, hasUnknownAuthors }, sightings }
+    const unknown = authorsIn(project).filter(isUnknown)
+    const candidates = new Set(unknown.flatMap((author) => authors.candidatesFor(author)))
+    const byStudent = sightingsByStudent(project, facts, authors)
+
+    return (student: Student): ProjectScore => {
+      const context = { course, facts, decisions, project, student, sightings: byStudent.get(student) ?? [] }
+      if (unknown.length === 0) return scoreProject(context, "none")
+      return scoreProject(context, candidates.has(student) ? "names them" : "anybody's")
+    }
   })
   const examColumns = exams.map((exam) => ({ exam, points: pointsByStudent(exam, authors) }))
 
   const rows = roster.students.map((student): Row => {
-    const scores = columns.map(({ context, sightings }) => scoreProject(context, student, sightings.get(student) ?? []))
+    const scores = columns.map((scoreOf) => scoreOf(student))
     const examScores = examColumns.map(({ exam, points }) => scoreExam(exam, student, points.get(student), decisions))
     return { student, projects: scores, exams: examScores, total: totalOf(scores) }
   })
@@ -88,6 +101,7 @@ export function computeGradebook(course: Course, roster: Roster, facts: Facts): 
     rows,
     collections: facts.collections.map((each) => ({ ...each, voidReason: decisions.whyCollectionIsVoid(each) })),
     unknownAuthors: [...new Map(unknown.map((author) => [formatPerson(author), author])).values()],
+    pathOfUpload: facts.pathOfUpload,
   }
 }
 
@@ -128,13 +142,8 @@ function sightingsByStudent(
   return byStudent
 }
 
-export function totalOf(scores: readonly ProjectScore[]): number | undefined {
-  let total = 0
-  for (const { outcome } of scores) {
-    if (outcome.score === undefined) return undefined
-    total += outcome.score
-  }
-  return roundToHundredths(total)
+export function totalOf(scores: readonly ProjectScore[]): OutOf {
+  return sumOf(scores.map(({ outcome, project }) => ({ outcome, points: project.points })))
 }
 
 /** Groups the markings by exam. If an exam's folder was renamed, its latest name is used. */
@@ -167,13 +176,10 @@ function scoreExam(
   points: MarkedPaper["points"] | undefined,
   decisions: Decisions,
 ): ExamScore {
-  const hand = decisions.handScoreOf(student, exam.name)
-  if (hand) {
-    return { exam, outcome: { kind: "set by hand", score: scoreFor(hand.score, exam.points), reason: hand.reason } }
-  }
-
-  if (points === undefined || points === "withdrawn") return { exam, outcome: { kind: "missing", score: 0 } }
-  return { exam, outcome: points === "incomplete" ? { kind: "pending" } : { kind: "scored", score: points } }
+  const decided = decisions.outcomeOf(student, exam.name, exam.points)
+  if (decided || points === undefined || points === "withdrawn") return { exam, outcome: decided }
+  if (points === "incomplete") return { exam, outcome: { kind: "pending", waitsFor: "decision" } }
+  return { exam, outcome: { kind: "scored", score: points } }
 }
 
 /** The runs that the gradebook still needs. Students who have handed in the same files share one. */

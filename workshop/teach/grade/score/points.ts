@@ -34,8 +34,10 @@ export function pointsFor(
   return { share: Math.min(share, most), cap: { percent: unsafeCapPercent, shareWithout: share } }
 }
 
-function shareEarned(tests: readonly TestRecord[]): number {
-  const earned = pointsOf(tests.filter(({ passed, isTrivialPass }) => passed && !isTrivialPass))
+export const earnsPoints = ({ passed, isTrivialPass }: TestRecord): boolean => passed && !isTrivialPass
+
+export function shareEarned(tests: readonly TestRecord[]): number {
+  const earned = pointsOf(tests.filter(earnsPoints))
   return earned === 0 ? 0 : earned / pointsOf(tests)
 }
 

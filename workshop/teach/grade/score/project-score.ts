@@ -1,83 +1,23 @@
 /**
- * Picks the submission that counts for one student in one project. The rule is that the best score after the late
- * penalty counts, unless the instructor has set a score by hand.
+ * Decides the outcome for one student in one project. The best score after the late penalty counts, but only once
+ * nothing else that they have handed in could be better.
  */
-import type { Stage } from "../../../course/stages.ts"
-import type { Student } from "../../people/roster.ts"
-import type { Collection, Facts, Result, RunId } from "../facts/facts.ts"
-import { runIdFor } from "../run/run-id.ts"
-import type { Course } from "../settings/course-folder.ts"
-import type { ProjectSettings } from "../settings/settings.ts"
-import type { Decisions } from "./decisions.ts"
-import { doubtAbout, type ReasonToDecide } from "./doubt.ts"
+import { isComplete } from "../../../course/required.ts"
+import { formatAuthors } from "../collect/source.ts"
+import type { Collection } from "../facts/facts.ts"
+import { requiredAndOptionalIn } from "../run/test-records.ts"
+import type { Deadline } from "./lateness.ts"
+import type { Outcome } from "./outcome.ts"
+import { scoreFor } from "./points.ts"
 import {
-  arrivalOf,
-  cameAfterClosing,
-  deadlineWith,
-  latenessOf,
-  type Arrival,
-  type Deadline,
-  type Lateness,
-  type Sighting,
-} from "./lateness.ts"
-import { pointsFor, scoreFor, type Points } from "./points.ts"
-import type { TestRecord } from "../facts/test-record.ts"
-
-/** A project that has been collected, and so has a column in the gradebook. */
-export interface GradedProject {
-  readonly stage: Stage
-  readonly points: number
-  readonly settings: ProjectSettings
-  /** Its collections that are not void, oldest first. */
-  readonly collections: readonly Collection[]
-}
-
-/** A sighting, with the students that its authors stand for. */
-export interface OwnSighting extends Sighting {
-  readonly students: readonly Student[]
-}
-
-/** What a submission has earned by its tests. */
-export interface Verdict extends Points {
-  /** The tests that count: those that the instructor has dropped are left out. */
-  readonly tests: readonly TestRecord[]
-  readonly hasSecrets: boolean
-  /** Whether two runs gave different verdicts. The better one is used. */
-  readonly isInconsistent: boolean
-  /** The score, after the late penalty. */
-  readonly score: number
-}
-
-type Standing =
-  | { readonly kind: "graded"; readonly verdict: Verdict }
-  | { readonly kind: "not run"; readonly run: RunId }
-  /** It counts once the instructor has given it a time. */
-  | { readonly kind: "in doubt"; readonly verdict: Verdict; readonly doubt: ReasonToDecide }
-  | { readonly kind: "closed" }
-  | { readonly kind: "void"; readonly reason: string }
-
-/** One version of a student's project. */
-export interface Submission {
-  readonly id: string
-  /** The first collection that had it. */
-  readonly sighting: OwnSighting
-  /** All collections that have it and are not void. */
-  readonly foundIn: readonly Collection[]
-  readonly arrival: Arrival
-  readonly deadline: Deadline
-  readonly lateness: Lateness
-  readonly standing: Standing
-}
-
-export type GradedSubmission = Submission & { readonly verdict: Verdict }
-
-export type Outcome =
-  | { readonly kind: "scored"; readonly score: number }
-  | { readonly kind: "set by hand"; readonly score: number; readonly reason: string }
-  /** Nothing that counts was handed in, so the score is 0. */
-  | { readonly kind: "missing"; readonly score: 0 }
-  /** The score cannot be known yet. It is never shown as a lower one. */
-  | { readonly kind: "pending"; readonly score?: undefined }
+  deadlineFor,
+  judgeSubmissions,
+  type GradedProject,
+  type GradedSubmission,
+  type ScoringContext,
+  type Submission,
+  type Verdict,
+} from "./submissions.ts"
 
 export interface ProjectScore {
   readonly project: GradedProject
@@ -88,57 +28,106 @@ export interface ProjectScore {
   readonly submissions: readonly Submission[]
   /** The best submission that has been graded. It is what counts if the outcome is `scored`. */
   readonly best: GradedSubmission | undefined
+  /** The submissions that keep the score pending. */
+  readonly open: readonly Submission[]
   /** The notes on the files that the student handed in last. */
   readonly remarks: readonly string[]
 }
 
-interface ScoringContext {
-  readonly course: Course
-  readonly facts: Facts
-  readonly decisions: Decisions
-  readonly project: GradedProject
-  /** Whether the project has work whose author is not known. It could be that of a student who seems to have none. */
-  readonly hasUnknownAuthors: boolean
-}
-
-/** @param sightings  the student's entries in all collections of the project, including void ones, oldest first */
-export function scoreProject(
-  context: ScoringContext,
-  student: Student,
-  sightings: readonly OwnSighting[],
-): ProjectScore {
-  const { project, decisions } = context
-  const valid = sightings.filter(({ collection }) => project.collections.includes(collection))
-
-  const ids = new Set(sightings.flatMap(({ entry }) => entry.submission ?? []))
-  const submissions = [...ids].flatMap((id) => judgeSubmission(context, student, id, sightings) ?? [])
+/** @param unclaimed  whether the project has work by an unknown author, and if so, whether its name fits the student */
+export function scoreProject(context: ScoringContext, unclaimed: "names them" | "anybody's" | "none"): ProjectScore {
+  const { project, decisions, student, sightings } = context
+  const submissions = judgeSubmissions(context)
   const best = bestOf(submissions)
 
-  const hand = decisions.handScoreOf(student, project.stage.n)
-  const outcome: Outcome = hand
-    ? { kind: "set by hand", score: scoreFor(hand.score, project.points), reason: hand.reason }
-    : outcomeOf(context, submissions, best?.verdict.score)
+  const decided = decisions.outcomeOf(student, project.stage.n, project.points)
+  const open = decided ? [] : submissions.filter((each) => couldBeBetter(context, each, best, submissions))
 
-  const latest = valid.at(-1)
+  const latest = sightings.findLast(
+    ({ collection, entry }) => project.collections.includes(collection) && entry.branch === undefined,
+  )
   const deadline = deadlineFor(context, latest?.students ?? [student])
-  return { project, outcome, deadline, submissions, best, remarks: latest?.entry.remarks ?? [] }
+
+  function outcome(): Outcome {
+    if (open.some(({ standing }) => standing.kind === "not run")) return { kind: "pending", waitsFor: "run" }
+
+    // A repository has every skeleton from the first day, so a skeleton is no sign that the student has handed in.
+    const isAbsent = !best || isNotStarted(best.verdict)
+    const mayOwnUnclaimed = unclaimed === "names them" || (unclaimed === "anybody's" && isAbsent)
+    if (open.length > 0 || mayOwnUnclaimed) return { kind: "pending", waitsFor: "decision" }
+
+    const due = deadline.due ?? deadline.closes
+    if (isAbsent && due !== undefined && !hasLookedSince(context, due)) return { kind: "not due", due }
+
+    return best ? { kind: "scored", score: best.verdict.score } : { kind: "missing", score: 0 }
+  }
+
+  const remarks = latest?.entry.remarks ?? []
+  return { project, outcome: decided ?? outcome(), deadline, submissions, best, open, remarks }
 }
 
-function deadlineFor({ course, decisions, project }: ScoringContext, authors: readonly Student[]): Deadline {
-  return deadlineWith(project.settings, decisions.extensionsOf(authors, project.stage.n), course.settings.timeZone)
+/**
+ * Whether a collection since a time would have found the student's work. That is what matters, and not what time it is
+ * now. A folder with a few late or repaired uploads says nothing about the students who are not in it.
+ */
+function hasLookedSince({ project: { collections }, sightings }: ScoringContext, time: number): boolean {
+  const later = collections.filter((collection) => collection.time >= time)
+  if (later.length === 0) return false
+  if (sightings.some(({ collection }) => later.includes(collection))) return true
+
+  const sizeOf = ({ entries }: Collection): number => new Set(entries.map(formatAuthors)).size
+  const largestSize = Math.max(...collections.map(sizeOf))
+  return later.some((collection) => sizeOf(collection) > largestSize / 2)
 }
 
-function outcomeOf(
+/** Whether nothing was earned, and no test has failed in code that the student wrote. */
+export function isNotStarted({ share, tests }: Verdict): boolean {
+  return share === 0 && tests.every(({ passed, unwritten }) => passed || unwritten)
+}
+
+/** A bonus can make up for the points of a required test, but not for its failure. */
+export const isDone = ({ tests }: Verdict): boolean => isComplete(requiredAndOptionalIn(tests).required)
+
+function couldBeBetter(
   context: ScoringContext,
-  submissions: readonly Submission[],
-  bestScore: number | undefined,
-): Outcome {
-  const mayBeBetter = ({ standing }: Submission): boolean =>
-    standing.kind === "not run" || (standing.kind === "in doubt" && standing.verdict.score > (bestScore ?? 0))
+  submission: Submission,
+  best: GradedSubmission | undefined,
+  all: readonly Submission[],
+): boolean {
+  const { standing, lateness } = submission
+  const bestScore = best?.verdict.score ?? 0
 
-  if (submissions.some(mayBeBetter)) return { kind: "pending" }
-  if (bestScore !== undefined) return { kind: "scored", score: bestScore }
-  return context.hasUnknownAuthors ? { kind: "pending" } : { kind: "missing", score: 0 }
+  switch (standing.kind) {
+    case "not run":
+      return true
+    case "in doubt":
+      return standing.verdict.score > bestScore
+    case "unreadable": {
+      const fullScore = scoreFor(1, context.project.points, lateness.penaltyPercent)
+      const isMatched = best !== undefined && isDone(best.verdict) && bestScore >= fullScore
+      return !isMatched && !all.some((other) => replaces(other, submission))
+    }
+    case "graded":
+    case "closed":
+    case "void":
+      return false
+  }
+}
+
+/** Whether a submission takes the place of something that we could not read. */
+function replaces({ standing, arrival, sighting, foundIn, lateness }: Submission, unreadable: Submission): boolean {
+  if (standing.kind !== "graded") return false
+
+  // The instructor has repaired the upload if they collect work afterwards, and say that it had come by then.
+  const firstSeen = unreadable.sighting.collection.time
+  const isBackdated = arrival.kind === "exact" && arrival.by === "instructor" && arrival.time <= firstSeen
+  if (isBackdated && sighting.collection.time > firstSeen) return true
+
+  // The student has repaired it if a later look finds their repository in order, and the delay costs them nothing.
+  const { repository } = unreadable.sighting.entry
+  const lastSeen = unreadable.foundIn.at(-1)?.time ?? firstSeen
+  const isFetchedLater = foundIn.some(({ time, fetched }) => time > lastSeen && fetched.includes(repository ?? ""))
+  return isFetchedLater && lateness.penaltyPercent <= unreadable.lateness.penaltyPercent
 }
 
 /** Of equal scores, the one with the smaller penalty wins, and then the newer one, whose feedback is more useful. */
@@ -151,71 +140,4 @@ function bestOf(submissions: readonly Submission[]): GradedSubmission | undefine
     (a, b) => a.verdict.score - b.verdict.score || b.lateness.penaltyPercent - a.lateness.penaltyPercent,
   )
   return worstFirst.at(-1)
-}
-
-function judgeSubmission(
-  context: ScoringContext,
-  student: Student,
-  id: string,
-  all: readonly OwnSighting[],
-): Submission | undefined {
-  const { course, decisions, project } = context
-  const isValid = ({ collection }: Sighting): boolean => project.collections.includes(collection)
-
-  const [first, ...later] = all.filter(({ entry }) => entry.submission === id)
-  if (!first) return undefined
-
-  // A submission that only void collections have is still listed.
-  const sightings = [first, ...later].filter(isValid)
-  const [sighting = first] = sightings
-
-  // A partner is often added after the first upload, and their extension counts all the same.
-  const authors = [sighting, ...sightings].flatMap(({ students }) => students)
-
-  const foundIn = sightings.map(({ collection }) => collection)
-  const time = decisions.timeOf(authors, id, foundIn)
-
-  // What a look has proved about a time stays true, even if the work that it found is void.
-  const arrival: Arrival =
-    time === undefined
-      ? arrivalOf([first, ...later], context.facts.collections)
-      : { kind: "exact", time, by: "instructor" }
-
-  const deadline = deadlineFor(context, authors)
-  const lateness = latenessOf(arrival, deadline, course.settings)
-  const submission = { id, sighting, foundIn, arrival, deadline, lateness }
-
-  const reason = decisions.whySubmissionIsVoid(student, id) ?? decisions.whyCollectionIsVoid(sighting.collection)
-  if (reason !== undefined) return { ...submission, standing: { kind: "void", reason } }
-  if (cameAfterClosing(arrival, deadline)) return { ...submission, standing: { kind: "closed" } }
-
-  const run = runIdFor(course, project.stage, id)
-  const verdict = verdictOf(context, context.facts.resultsOf(run), lateness)
-  if (!verdict) return { ...submission, standing: { kind: "not run", run } }
-
-  const doubt = doubtAbout(submission, all.filter(isValid), project.collections)
-  return { ...submission, standing: doubt ? { kind: "in doubt", verdict, doubt } : { kind: "graded", verdict } }
-}
-
-/** Scores a submission by its results. If two runs disagree, the student gets the benefit of the doubt. */
-function verdictOf(
-  { course, project }: ScoringContext,
-  results: readonly Result[],
-  { penaltyPercent }: Lateness,
-): Verdict | undefined {
-  const scored = results.map(({ tests: all, hasSecrets }) => {
-    const tests = all.filter(({ id }) => !project.settings.dropped.includes(id))
-    return { tests, hasSecrets, ...pointsFor(tests, course.settings) }
-  })
-
-  const [best, ...others] = scored.toSorted((a, b) => b.share - a.share)
-  if (!best) return undefined
-
-  const failedIn = ({ tests }: Pick<Verdict, "tests">): string =>
-    tests
-      .filter(({ passed }) => !passed)
-      .map(({ id }) => id)
-      .join()
-  const isInconsistent = others.some((other) => failedIn(other) !== failedIn(best))
-  return { ...best, isInconsistent, score: scoreFor(best.share, project.points, penaltyPercent) }
 }

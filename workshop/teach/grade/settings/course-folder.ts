@@ -13,7 +13,7 @@ import { readClassList } from "../../people/class-list.ts"
 import { isSamePerson, type Person } from "../../people/person.ts"
 import { formatRoster, Roster } from "../../people/roster.ts"
 import { courseFiles } from "./layout.ts"
-import { openPrivate, type PrivateTests } from "./private.ts"
+import { nothingPrivate, openPrivate, type PrivateTests } from "./private.ts"
 import { defaultPoints, parseSettings, type Settings } from "./settings.ts"
 import { formatSuitesSetting, parseSuitesSetting, suitesInClone } from "./suites-version.ts"
 import { machineTimeZone } from "./times.ts"
@@ -123,6 +123,12 @@ function formatDefaultSettings(): string {
     .replace("TIME_ZONE", machineTimeZone())
     .replace("SUITES", formatSuitesSetting())
     .replace("PROJECTS", projects.join("\n"))
+}
+
+/** The default settings with this clone's suites, for a run that has no course folder. */
+export function defaultCourse(): Course {
+  const settings = parseSettings(courseFiles.settings, "timeZone: UTC")
+  return { folder: "", settings, suites: suitesInClone(), privateTests: nothingPrivate }
 }
 
 const gitAttributes = `# A fact's name has its checksum, so git must not change line endings.

@@ -10,6 +10,8 @@ export const courseFiles = {
   // The facts, which are only ever added to.
   submissions: "submissions",
   collections: "submissions/collections",
+  uploads: "submissions/uploads",
+  memberships: "submissions/memberships",
   results: "results",
   versions: "results/versions",
 

@@ -1,7 +1,7 @@
 /** The settings in `course.yaml`: their format, their defaults, and errors that name the line of a wrong one. */
 import { isMap, isNode, isScalar, LineCounter, parseDocument, type Document, type YAMLError } from "yaml"
 import * as z from "zod"
-import { stages, type Stage } from "../../../course/stages.ts"
+import { parseStages, stages, type Stage } from "../../../course/stages.ts"
 import { formatList } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { isTimeZone, parseTime } from "./times.ts"
@@ -38,11 +38,13 @@ function fields<Shape extends z.ZodRawShape>(shape: Shape) {
 const optionalFields = <Shape extends z.ZodRawShape>(shape: Shape) => z.preprocess(emptyAs({}), fields(shape))
 
 /** A score that is set by hand, as a share of the points. It thus stays right when a project's points are changed. */
-const scoreError = 'expected a score with its scale, such as "8 of 10"'
+const scoreError = 'expected a score with its scale, such as "8 of 10", or "excused"'
 const share = z
   .string(scoreError)
-  .regex(/^\d+(\.\d+)? ?(of|\/) ?[1-9]\d*(\.\d+)?$/, scoreError)
+  .regex(/^(excused|\d+(\.\d+)? ?(of|\/) ?[1-9]\d*(\.\d+)?)$/, scoreError)
   .transform((score) => {
+    if (score === "excused") return score
+
     const [earned = 0, possible = 1] = score.split(/of|\//).map(Number)
     return earned / possible
   })
@@ -72,6 +74,31 @@ function hasOneTarget({ collection, submission, student }: Target): boolean {
 
 export type Target = z.infer<z.ZodObject<typeof target>>
 
+const oneOrSeveral = z.union([text.transform((one) => [one]), z.array(text).min(1)])
+
+/** Parses `5` or `5-7`. Anything else has no projects. */
+function projectsIn(key: string): readonly number[] {
+  try {
+    return parseStages(key).map(({ n }) => n)
+  } catch {
+    return []
+  }
+}
+
+function areDistinctProjects(keys: readonly string[]): boolean {
+  const all = keys.flatMap(projectsIn)
+  return keys.every((key) => projectsIn(key).length > 0) && new Set(all).size === all.length
+}
+
+const aliasError = "expected a student, a list, or one of those for each project, as in { 4: ada, 5-7: [ada, ben] }"
+
+const aliasByProject = z
+  .record(text, oneOrSeveral)
+  .refine((parts) => areDistinctProjects(Object.keys(parts)), aliasError)
+  .transform((parts) => Object.entries(parts).map(([key, names]) => ({ projects: projectsIn(key), names })))
+
+const alias = z.union([oneOrSeveral.transform((names) => [{ projects: undefined, names }]), aliasByProject], aliasError)
+
 function schemaFor(zone: string) {
   const time = timeIn(zone)
 
@@ -100,7 +127,6 @@ function schemaFor(zone: string) {
   const projectKey = z.string().refine((key) => stages.some(({ n }) => String(n) === key))
   const projectError = `expected projects from 1 to ${stages.length}, each as in "4: { points: 10 }"`
   const allProjects = Object.fromEntries(stages.map(({ n }) => [n, {}]))
-  const oneOrSeveral = z.union([text.transform((one) => [one]), z.array(text).min(1)], "expected a student, or a list")
 
   return fields({
     timeZone,
@@ -122,7 +148,7 @@ function schemaFor(zone: string) {
     times: listOf(fields({ ...target, time }).refine(hasOneTarget, targetError)),
     trusted: listOf(text),
     trustInAutograder: yesOrNo.default(false),
-    aliases: z.preprocess(emptyAs({}), z.record(text, oneOrSeveral, 'expected lines such as "name: student"')),
+    aliases: z.preprocess(emptyAs({}), z.record(text, alias, 'expected lines such as "name: student"')),
     ignored: listOf(text),
   })
 }

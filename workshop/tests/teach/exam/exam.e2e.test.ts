@@ -223,7 +223,7 @@ describe("an exam's column", () => {
 
   function columnOf(markings: readonly ExamMarking[], settings = "") {
     const { rows } = gradebookOf({ roster, markings, settings })
-    return rows.map(({ exams }) => (exams[0]?.outcome.kind === "missing" ? "" : exams[0]?.outcome.score))
+    return rows.map(({ exams }) => (exams[0]?.outcome ? exams[0].outcome.score : ""))
   }
 
   test("is joined to the roster by id or email, and never by a name that two students have", () => {

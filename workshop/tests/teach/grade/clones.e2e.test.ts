@@ -106,7 +106,7 @@ describe.skipIf(process.platform === "win32")("a folder of clones", () => {
     const id = /submission: (\w+)/.exec(printed)?.[1] ?? ""
 
     course.configure(`times: [{ submission: ${id}, student: ben, time: 2026-01-01 12:00 }]`)
-    await expectSuccess(course.command(), "3 → 9")
+    await expectSuccess(course.command(), "pending → 9")
 
     course.configure(`void: [{ submission: ${id}, student: ben, reason: My own edit }]`)
     await expectSuccess(course.command(), "9 → 3")

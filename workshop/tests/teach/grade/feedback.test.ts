@@ -2,7 +2,7 @@
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
-import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
+import { collectFrom } from "./uploads.ts"
 import { toTestRecords } from "../../../teach/grade/run/test-records.ts"
 import { parseStage, stages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
@@ -106,18 +106,11 @@ test("each line that throws is reported once, whatever the rule or the project",
 test("feedback has none of the instructor's paths", () => {
   const failure = wrong(`open ${root}/.workshop/trees/subject-1a-2/projects/a.ts`)
   const [, tests] = resultOf(4, { id: "4a.1", rule: 1, failure })
-  const { remarks } = readSubmission({ folder: join(root, "nobody") }, stages)
+  const remarks = [collectFrom(join(root, "nobody")).unreadable ?? ""]
 
   const { gradebook, row } = gradeTests({ 4: tests }, "", { remarks })
   const feedback = formatFeedback(gradebook, row)
 
   expect(feedback).toMatch(/ENOENT[^]*open projects\/a.ts/)
   expect(feedback).not.toContain(root)
-})
-
-test("a project that needs the student's own earlier one is told why it does not load on the reference", () => {
-  const failure: Failure = { kind: "load", summary: 'No matching export in "solutions/04-the-log/index.ts"' }
-  const feedback = feedbackOn(resultOf(5, { id: "5a.1", rule: 1, failure }, { id: "5a.2", rule: 1, failure }))
-
-  expect(feedback).toContain("run `npx workshop test 5 --on reference`")
 })

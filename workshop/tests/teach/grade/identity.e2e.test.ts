@@ -49,17 +49,17 @@ submission_4:
 
 test("Gradescope: two students of one name, a pair, and a student in two submissions", () => {
   const folders = Object.fromEntries([1, 2, 3].map((n) => [`submission_${n}/index.ts`, ""]))
-  const { work, warnings } = findSubmissions(makeFolder({ "submission_metadata.yml": metadata, ...folders }))
+  const { work } = findSubmissions(makeFolder({ "submission_metadata.yml": metadata, ...folders }))
   const joerg = person("Jörg", null, "joerg@example.edu")
   const wei = person("Wei Li", "0017", "wei@example.edu")
   const li = person("Wei Li", "18", "li@example.edu")
 
   expect(work).toMatchObject([
+    { authors: [person("Gone")], incomplete: "the export has no folder submission_4" },
     { authors: [wei, joerg], time: Date.parse("2026-12-03T18:00:01.394Z") },
     { authors: [li], time: Date.parse("2026-12-03T18:00:00Z") },
     { authors: [li], time: Date.parse("2026-12-02T10:00:00Z") },
   ])
-  expect(warnings).toEqual(["Gone: the export has no folder submission_4, so it is not graded"])
   expect(() => findSubmissions(makeFolder({ "submission_metadata.yml": "a: [" }))).toThrow("as Gradescope writes it")
 })
 
@@ -101,7 +101,7 @@ test.each<[keyof typeof rosters, Person, string | undefined]>([
   const collections = [collection("2026-01-01", [entry(author, "10")])]
   const { rows, unknownAuthors } = gradebookOf({ roster: rosters[kind], collections })
 
-  expect(rows.find(({ total }) => total === 10)?.student.id).toBe(id)
+  expect(rows.find(({ total }) => total.outcome.score === 10)?.student.id).toBe(id)
   expect(unknownAuthors).toEqual(id === undefined ? [author] : [])
 })
 
@@ -127,7 +127,7 @@ extensions: [{ student: ben, days: 1 }]
 ignored: [ben]`
 
   expect(gradebookOf({ settings, collections, roster: "ada" })).toMatchObject({
-    rows: [{ total: 7 }],
+    rows: [{ total: { outcome: { score: 7 } } }],
     unknownAuthors: [],
   })
   expect(totalsOf({ settings, collections })).toEqual([7, 9])

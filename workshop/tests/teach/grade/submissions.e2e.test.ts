@@ -12,6 +12,7 @@ import { parseStages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { git as runGit } from "../../../lib/git.ts"
+import { collectFrom, zip } from "./uploads.ts"
 
 const readProject4 = (folder: string) => readSubmission({ folder }, parseStages("4"))
 
@@ -26,12 +27,6 @@ const findProjects = (path: string) => {
     ...readProject4(submission.folder).files.keys(),
   ])
   return { projects, skipped }
-}
-
-const zip = (files: Readonly<Record<string, string | Buffer>>) => {
-  const archive = new AdmZip()
-  for (const [path, text] of Object.entries(files)) archive.addFile(path, Buffer.from(text))
-  return archive.toBuffer()
 }
 
 const saveArchive = (bytes: Buffer) => join(makeFolder({ "class.zip": bytes }), "class.zip")
@@ -61,10 +56,10 @@ test("Windows archives can be read; damaged files are skipped and reported", () 
   const checksumOffset = bytes.indexOf("projects\\04-the-log\\log.ts") - 16
   bytes.writeUInt32LE(1, checksumOffset)
 
-  const { files, remarks } = readProject4(makeFolder({ "work.zip": bytes }))
+  const { texts, unreadable } = collectFrom(makeFolder({ "work.zip": bytes }))
 
-  expect([...files.keys()]).toEqual([index])
-  expect(remarks).toHaveLength(1)
+  expect(texts).toEqual(["fine"])
+  expect(unreadable).toContain("log.ts cannot be read")
 })
 
 test("comments that point to a source map are removed, since the bundler would open that file", () => {
@@ -119,28 +114,23 @@ test("a student with an old folder and a new archive is graded on the archive, a
   expect(fay?.remarks).toEqual([])
 })
 
-test.each(["index (1).ts", "index 2.ts", "index copy.ts", "index - Copy.ts"])("%s is reported as a copy", (name) => {
-  const { remarks } = readProject4(makeFolder({ [index]: "old", [`projects/04-the-log/${name}`]: "new" }))
-  expect(remarks).toEqual([expect.stringContaining(`${name} seems to be a copy, and does not replace ${index}`)])
-})
+test.each([
+  ...["index (1).ts", "index 2.ts", "index copy.ts", "index - Copy.ts"].map((name) => `projects/04-the-log/${name}`),
+  ...["04-the-log", "projects/Copy of 04-the-log", "projects/04-the-log-v2", "projects"].map(
+    (dir) => `${dir}/index.ts`,
+  ),
+  "index.ts",
+])("a correction in %s is tried, but is in doubt", (path) => {
+  const { texts, entries } = collectFrom(makeFolder({ [index]: "old", [path]: "new" }))
 
-test.each(["04-the-log", "projects/Copy of 04-the-log"])("a second copy in %s is reported as ignored", (copy) => {
-  const { remarks } = readProject4(makeFolder({ [index]: "old", [`${copy}/index.ts`]: "new" }))
-  expect(remarks).toEqual([`${copy} was ignored: projects/04-the-log was used instead`])
+  expect(texts).toEqual(["old", "new"])
+  expect(entries.map(({ doubt }) => doubt)).toEqual([undefined, "misplaced file"])
 })
-
-test.each(["index.ts", "projects/index.ts", "fix/index.ts", "projects/04-the-log-v2/index.ts"])(
-  "a correction in %s is reported",
-  (path) => {
-    const { remarks } = readProject4(makeFolder({ [index]: "old", [path]: "new" }))
-    expect(remarks).toEqual([expect.stringContaining(`folders, ${path} cannot replace a file`)])
-  },
-)
 
 test("the course's own files are not taken for corrections", () => {
-  const paths = [index, "workshop/pages/game/index.ts", "solutions/04-the-log/index.ts", "vitest.config.ts"]
-  const { remarks } = readProject4(makeFolder(Object.fromEntries(paths.map((path) => [path, ""]))))
-  expect(remarks).toEqual([])
+  const paths = [index, "workshop/bin/workshop.js", "workshop/pages/game/index.ts", "solutions/04-the-log/index.ts"]
+  const folder = makeFolder(Object.fromEntries(paths.map((path) => [path, path])))
+  expect(collectFrom(folder)).toMatchObject({ texts: [index], remarks: [] })
 })
 
 test("one student's projects are not taken for a class", () => {
@@ -148,7 +138,7 @@ test("one student's projects are not taken for a class", () => {
   expect(() => findSubmissions(projects)).toThrow("this is a single submission")
 })
 
-test("projects in several archives and folders are combined; the newest version is used", () => {
+test("projects in several archives and folders are combined; the newest version comes first", () => {
   const archive = (path: string, text: string, year: number): Buffer => {
     const packed = new AdmZip()
     packed.addFile(path, Buffer.from(text)).header.time = new Date(year, 0)
@@ -165,15 +155,14 @@ test("projects in several archives and folders are combined; the newest version 
 
   // Otherwise, it could be the newer file on a slow machine.
   utimesSync(join(folder, "tuesday/03-planning/README.md"), 0, 0)
-  const { files, remarks } = readProject4(folder)
+  const { files } = readProject4(folder)
 
   expect([...files.keys()].toSorted()).toEqual([
     "projects/03-planning/index.ts",
     "projects/04-the-log/index.ts",
     "projects/05-log-replication/log.mts",
   ])
-  expect(String(files.get(index))).toBe("new")
-  expect(remarks).toContain("raft-v2.zip/04-the-log was ignored: raft-v1.zip/04-the-log was used instead")
+  expect(collectFrom(folder).texts).toEqual(["new", "old"])
 })
 
 test("files next to the project folders come from the version being graded", () => {
@@ -196,9 +185,9 @@ test("the newest version is used even if it is nested more deeply", () => {
 
 test("thousands of other files do not displace the project being graded", () => {
   const data = Array.from({ length: 2_100 }, (_, i) => [`projects/01-kv-server/${i}.json`, ""] as const)
-  const { files, remarks } = readProject4(makeFolder({ ...Object.fromEntries(data), [index]: "" }))
+  const { texts, remarks } = collectFrom(makeFolder({ ...Object.fromEntries(data), [index]: "fine" }))
 
-  expect(files.has(index)).toBe(true)
+  expect(texts).toEqual(["fine"])
   expect(remarks).toHaveLength(21)
   expect(remarks.at(-1)).toBe("and 81 more")
 })
@@ -274,24 +263,20 @@ test("an instructor's own folder: links and Unix archives; other files are repor
     skipped: ["notes.txt"],
   })
 
-  const remarks = findSubmissions(all).work.map((submission) => readSubmission(submission, parseStages("4-5")).remarks)
-  expect(remarks).toEqual([
-    ["no project folder such as `04-the-log/`: the submission contains report.pdf"],
-    ["old/projects/04-the-log was ignored: projects/04-the-log was used instead"],
-    [],
-    [
-      expect.stringContaining("broken.zip was ignored: it cannot be unpacked"),
-      expect.stringContaining("the submission is empty"),
-    ],
+  expect(findSubmissions(all).work.map(({ folder }) => collectFrom(folder).unreadable)).toEqual([
+    "the project was not found in report.pdf",
+    undefined,
+    undefined,
+    expect.stringContaining("broken.zip cannot be read"),
   ])
 })
 
 test("an archive that claims to be huge is not unpacked", () => {
   const header = new Header({ path: index, type: "File", mode: 0o644, size: 2 ** 31 })
   header.encode()
-  const { remarks } = readProject4(makeFolder({ "work.tar": header.block ?? "" }))
+  const { unreadable } = collectFrom(makeFolder({ "work.tar": header.block ?? "" }))
 
-  expect(remarks[0]).toBe("work.tar was ignored: it cannot be unpacked (it is too large)")
+  expect(unreadable).toBe("work.tar cannot be read (it is too large)")
 })
 
 test("the total size of all archives is limited", () => {
@@ -301,8 +286,8 @@ test("the total size of all archives is limited", () => {
   const maxBytes = 2 ** 30
   const unpacked = { entries: 0, bytes: maxBytes - 20 } // leaves room to unpack the file once
 
-  expect(openArchive(file, () => true, unpacked)).toHaveLength(1)
-  expect(() => openArchive(file, () => true, unpacked)).toThrow("it is too large")
+  expect(openArchive(readFileSync(file), () => true, unpacked)).toHaveLength(1)
+  expect(() => openArchive(readFileSync(file), () => true, unpacked)).toThrow("it is too large")
 })
 
 test("one student's repository is not taken for a class", () => {
@@ -320,9 +305,7 @@ test("links inside a submission are not followed", () => {
 
   const top = makeFolder()
   symlinkSync(join(root, "solutions"), join(top, "projects"))
-  expect(readProject4(top).remarks).toEqual([
-    "no project folder such as `04-the-log/`: the submission contains projects",
-  ])
+  expect(collectFrom(top).unreadable).toBe("the project was not found in projects")
 })
 
 test("the commit is reported, even in a worktree; a .git that is invalid or somebody else's is ignored", () => {

@@ -1,0 +1,86 @@
+/** Opens the archives in an upload, and looks at each file once, within limits and without trusting its contents. */
+import { posix } from "node:path"
+import { hasCode, hashOf } from "../../../lib/files.ts"
+import { messageOf } from "../../../lib/text/style.ts"
+import { limits } from "../../../test-runner/sandbox/graded-files.ts"
+import { enclosingFolders, withLowerCaseCourseNames } from "./project-folders.ts"
+import { recognize } from "./recognize.ts"
+import { addToTotal, isArchive, openArchive, startsLikeArchive, type SubmittedFile } from "./unpack.ts"
+import {
+  isStudentsFile,
+  machineFaults,
+  maxFiles,
+  maxKeptBytes,
+  workshopFolders,
+  type Unreadable,
+  type Upload,
+} from "./upload.ts"
+
+export interface InspectedFile extends SubmittedFile {
+  /** The path of the skeleton's file that this seems to be a version of, judging by its text. */
+  readonly resembles?: string | undefined
+}
+
+/** An upload in which each archive is replaced by a folder with its files. */
+export interface UploadContents extends Upload {
+  readonly files: readonly InspectedFile[]
+}
+
+/** An archive can contain itself. */
+const maxNestedArchives = 3
+
+const documentName = /^\.|\.(pdf|png|jpe?g|gif|webp|heic|mp4|mov|webm|doc|db|ini|rdb|exe|txt|log|md)$/i
+
+/** A binary file that was handed in by itself may be an archive in a format of which we have never heard. */
+const isUnknownBinary = (name: string, bytes: Buffer): boolean =>
+  !name.includes("/") && !documentName.test(name) && bytes.includes(0)
+
+export function openUpload(upload: Upload): UploadContents {
+  const files: InspectedFile[] = []
+  const unreadable: Unreadable[] = [...upload.unreadable]
+  const total = { entries: 0, bytes: 0 }
+
+  /** @param archives  the paths of the archives that the file is in, each relative to the one before */
+  function inspect(file: SubmittedFile, archives: readonly string[]): void {
+    const path = file.path === "" ? upload.name : posix.join(...archives, file.path)
+    let bytes: Buffer = Buffer.alloc(0)
+
+    try {
+      if (file.read !== null && (isArchive(path) || file.size <= maxKeptBytes)) {
+        addToTotal(total, 0, file.size)
+        bytes = file.read()
+      }
+
+      if (!isArchive(path) && !startsLikeArchive(bytes) && !isUnknownBinary(file.path, bytes)) {
+        const resembles = file.size <= limits.bytesPerFile ? recognize(path, String(bytes)) : undefined
+        files.push({ ...file, path, resembles })
+        return
+      }
+
+      if (archives.length === maxNestedArchives) throw new Error("it is inside too many other archives")
+      inspectAll(openArchive(bytes, isStudentsFile, total), [...archives, file.path])
+    } catch (error) {
+      if (hasCode(error, machineFaults)) throw error
+      unreadable.push({ reason: `${path} cannot be read (${messageOf(error)})`, evidence: hashOf(bytes) })
+    }
+  }
+
+  function inspectAll(all: readonly SubmittedFile[], archives: readonly string[]): void {
+    if (all.length > maxFiles) unreadable.push({ reason: "there are too many files to read them all", evidence: "" })
+    for (const file of withoutWorkshop(all.slice(0, maxFiles))) inspect(file, archives)
+  }
+
+  inspectAll(upload.files, [])
+  return { ...upload, files: withLowerCaseCourseNames(files), unreadable }
+}
+
+const workshopCommand = "workshop/bin/workshop.js"
+
+/** A clone that is handed in whole has our solutions and examples, which must not be taken for the student's. */
+function withoutWorkshop(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
+  const commands = all.filter(({ path }) => path.endsWith(workshopCommand))
+  const clones = commands.map(({ path }) => path.slice(0, -workshopCommand.length))
+  const ours = new Set(clones.flatMap((clone) => workshopFolders.map((folder) => `${clone}${folder}/`)))
+
+  return all.filter(({ path }) => !enclosingFolders(path).some((folder) => ours.has(folder)))
+}

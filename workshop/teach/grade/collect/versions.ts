@@ -1,0 +1,154 @@
+/**
+ * Finds every version of one project in an upload. A score may only be low if we have run all that could be the
+ * student's work, so each file that looks like work ends up either in a version, or among what is unreadable.
+ */
+import { posix } from "node:path"
+import { isWrittenByStudents } from "../../../course/skeletons.ts"
+import { stages, type Stage } from "../../../course/stages.ts"
+import { formatSome, oneLine } from "../../../lib/text/style.ts"
+import { limits } from "../../../test-runner/sandbox/graded-files.ts"
+import type { ProjectFiles } from "../facts/facts.ts"
+import { copiesOf } from "./project-folders.ts"
+import { withoutSourceMapLinks } from "./read-submission.ts"
+import { isSameText, recognize, skeletonFilesOf } from "./recognize.ts"
+import type { UploadContents } from "./upload-contents.ts"
+import type { Unreadable } from "./upload.ts"
+import { indexOf, isIn, usageOf } from "./used-files.ts"
+
+interface Versions {
+  /** `misplaced` describes a file that we have put in the place of another, for the instructor to approve. */
+  readonly versions: readonly { readonly files: ProjectFiles; readonly misplaced?: string }[]
+  readonly unreadable: readonly Unreadable[]
+  readonly remarks: readonly string[]
+}
+
+/** A file that looks like a part of the project, but that no copy of the project uses. */
+interface MisplacedFile {
+  readonly path: string
+  /** Where it seems to belong. */
+  readonly place: string
+  readonly bytes: Buffer
+}
+
+/** Each copy costs a run of the suite. The files of any further ones count as misplaced. */
+const maxCopies = 5
+
+/** @param readCopy  reads the projects, taking them from the given folder if it has them */
+export function versionsOf(
+  stage: Stage,
+  upload: UploadContents,
+  readCopy: (parent: string | undefined) => ProjectFiles,
+): Versions {
+  const parents = copiesOf(upload.files, stage).slice(0, maxCopies)
+  const first = readCopy(undefined)
+  const others = parents.slice(1).map(readCopy)
+
+  // A file whose place is empty, and that has no rival for it, can only belong there.
+  const misplaced = findMisplaced(stage, upload, [first, ...others])
+  const isOnlyFor = (place: string): boolean => misplaced.filter((file) => file.place === place).length === 1
+  const moved = misplaced.filter(({ place }) => !first.has(place) && isOnlyFor(place))
+  const rivals = misplaced.filter((file) => !moved.includes(file) && !isUnchanged(stage, file))
+
+  const isAbsent = parents.length === 0 && misplaced.length === 0 && !first.has(indexOf(stage))
+  if (isAbsent) return { versions: [], unreadable: unreadableWithoutProject(upload), remarks: [] }
+
+  // A single rival is tried, so that a backup such as `old.ts` raises no question unless it is better.
+  const main = withFiles(first, moved)
+  const tried = rivals.length === 1 ? rivals : []
+  const untried = rivals.length === 1 ? [] : rivals
+  const all = [
+    ...[main, ...others].map((files) => ({ files })),
+    ...tried.map((file) => ({ files: withFiles(main, [file]), misplaced: oneLine(describeMisplaced(file)) })),
+  ]
+
+  const remarks = [
+    ...describeCopies(stage, parents),
+    ...moved.map(({ path, place }) => `${path} was graded as ${place}`),
+    ...rivals.map(describeMisplaced),
+  ]
+  const unreadable = [
+    ...upload.unreadable,
+    ...untried.map((file) => ({ reason: describeMisplaced(file), evidence: file.bytes })),
+    ...all.flatMap(({ files }) => gapsIn(stage, files)),
+  ]
+  return { versions: all.filter(({ files }) => files.has(indexOf(stage))), unreadable, remarks: remarks.map(oneLine) }
+}
+
+/** Moves files to their places. Whatever imported one by its old name then lacks it. */
+function withFiles(files: ProjectFiles, moved: readonly MisplacedFile[]): ProjectFiles {
+  const others = [...files].filter(([, bytes]) => !moved.some((file) => file.bytes.equals(bytes)))
+  return new Map([...others, ...moved.map(({ place, bytes }) => [place, bytes] as const)])
+}
+
+const isUnchanged = (stage: Stage, { bytes }: MisplacedFile): boolean =>
+  skeletonFilesOf(stage).some(({ text }) => isSameText(text, String(bytes)))
+
+const describeMisplaced = ({ path, place }: MisplacedFile): string =>
+  `${path} looks like a version of ${place}, but is not in its place`
+
+function describeCopies({ name }: Stage, parents: readonly string[]): readonly string[] {
+  if (parents.length < 2) return []
+  return [`${formatSome(parents.map((parent) => parent + name))} were each graded, and the best one counts`]
+}
+
+/** A name without what browsers, Canvas and people add to it, as in `util (1).ts`, `util-2.ts` or `util.ts.txt`. */
+function stemOf(path: string): string {
+  const [stem = ""] = posix.basename(path).toLowerCase().split(".")
+  return stem.replace(/( ?\(\d+\)|[ -]\d+|( -)? copy( \d+)?)$/, "")
+}
+
+function findMisplaced(
+  stage: Stage,
+  upload: UploadContents,
+  copies: readonly ProjectFiles[],
+): readonly MisplacedFile[] {
+  const used = copies.flatMap((files) => [...usageOf(stage, files).used])
+  const seen = new Set(used.map(([, bytes]) => String(bytes)))
+  const skeleton = skeletonFilesOf(stage).map(({ path }) => path)
+
+  // No skeleton shows what a student's own helper looks like, so another version of it is recognized by its name.
+  function namesakeOf(path: string): string | undefined {
+    const isOfOtherProject = stages.some(({ name }) => name !== stage.name && path.includes(name))
+    if (isOfOtherProject || !/(?<!\.test)\.[cm]?ts(\.\w+)?$/i.test(path)) return undefined
+    return used.find(([place]) => isIn(place, stage) && stemOf(place) === stemOf(path))?.[0]
+  }
+
+  const misplaced: MisplacedFile[] = []
+  for (const { path, size, read, resembles } of upload.files) {
+    if (read === null || size > limits.bytesPerFile) continue
+
+    const place = resembles === undefined ? namesakeOf(path) : skeleton.find((each) => each === resembles)
+    if (place === undefined || !isWrittenByStudents(place) || place.endsWith(".md")) continue
+
+    const bytes = withoutSourceMapLinks(read())
+    if (!seen.has(String(bytes))) misplaced.push({ path, place, bytes })
+    seen.add(String(bytes))
+  }
+
+  return misplaced
+}
+
+/** Finds what keeps a version from being the whole project: files that are missing, damaged or mixed up. */
+function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
+  const { used, missing } = usageOf(stage, files)
+  const gaps: Unreadable[] = missing.map((path) => ({ reason: `${path} is needed, but was not found`, evidence: "" }))
+
+  for (const [path, bytes] of used) {
+    const isInSkeleton = skeletonFilesOf(stage).some((file) => file.path === path)
+    const place = isInSkeleton ? (recognize(path, String(bytes)) ?? path) : path
+
+    if (bytes.includes(0)) gaps.push({ reason: `${path} is damaged, or is not text in UTF-8`, evidence: bytes })
+    else if (place !== path) gaps.push({ reason: describeMisplaced({ path, place, bytes }), evidence: bytes })
+  }
+
+  return gaps
+}
+
+/** A project is known to be absent only if the upload is empty, or if all of it was read and it has other projects. */
+function unreadableWithoutProject({ files, unreadable, isEmpty }: UploadContents): readonly Unreadable[] {
+  const hasOtherProject = stages.some((stage) => copiesOf(files, stage).length > 0)
+  if (unreadable.length > 0 || isEmpty || hasOtherProject) return unreadable
+
+  const names = files.length === 0 ? "the upload" : formatSome(files.map(({ path }) => path))
+  return [{ reason: `the project was not found in ${names}`, evidence: files.map(({ size }) => size).join() }]
+}

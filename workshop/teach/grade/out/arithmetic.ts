@@ -1,0 +1,66 @@
+/** Shows how a score comes from the tests, the bonus, the cap and the late penalty, so that anybody can check it. */
+import { pointsOf } from "../../../course/required.ts"
+import { count, formatSome } from "../../../lib/text/style.ts"
+import type { TestRecord } from "../facts/test-record.ts"
+import { requiredAndOptionalIn } from "../run/test-records.ts"
+import { earnsPoints, scoreFor, shareEarned } from "../score/points.ts"
+import type { GradedProject, GradedSubmission } from "../score/submissions.ts"
+import type { Settings } from "../settings/settings.ts"
+import { formatCap } from "./safety.ts"
+
+/** Returns a sentence for each step that applies, and one for the result. */
+export function describeArithmetic(
+  { verdict, lateness }: GradedSubmission,
+  { points }: GradedProject,
+  { bonusPercent }: Settings,
+): readonly string[] {
+  const { required, optional } = requiredAndOptionalIn(verdict.tests)
+  const base = scoreFor(shareEarned(required), points)
+  const bonus = scoreFor((bonusPercent / 100) * shareEarned(optional), points)
+  const beforeCap = scoreFor(verdict.cap?.shareWithout ?? verdict.share, points)
+  const afterCap = scoreFor(verdict.share, points)
+
+  const steps = [`Required tests: ${describeShare(required)} × ${points} = ${base}.`]
+  if (bonusPercent > 0 && shareEarned(optional) > 0) {
+    const product = `${describeShare(optional)} × ${bonusPercent}% × ${points} = ${bonus}`
+    steps.push(`Bonus for optional tests: ${product}. That makes ${beforeCap}.`)
+  }
+  if (verdict.cap) {
+    const limit = `${verdict.cap.percent}% × ${points} = ${scoreFor(verdict.cap.percent / 100, points)}`
+    steps.push(`Cap: the project is ${formatCap(verdict) ?? ""}, so it gets at most ${limit}.`)
+  }
+  if (lateness.penaltyPercent > 0) {
+    const product = `${afterCap} × ${100 - lateness.penaltyPercent}% = ${verdict.score}`
+    steps.push(`Late penalty: ${lateness.penaltyPercent}% for ${count(lateness.days, "day")}, and ${product}.`)
+  }
+
+  return [...steps, `Score: ${verdict.score} of ${points}.`]
+}
+
+/** As in `40 of the 50 that count pass, and 40/50`. */
+function describeShare(tests: readonly TestRecord[]): string {
+  const counting = tests.filter(({ points }) => points > 0)
+  const earning = counting.filter(earnsPoints)
+  const passing = `${earning.length} of the ${counting.length} that count ${earning.length === 1 ? "passes" : "pass"}`
+  const fraction = `${pointsOf(earning)}/${pointsOf(counting)}`
+
+  const isWeighted = counting.some(({ points }) => points !== 1)
+  return isWeighted ? `${passing}. Some count more than once, so it is ${fraction}` : `${passing}, and ${fraction}`
+}
+
+/** Accounts for the difference between these numbers and those that `workshop test` shows. */
+export function describeUncounted(tests: readonly TestRecord[], { settings }: GradedProject): readonly string[] {
+  const withoutPoints = requiredAndOptionalIn(tests).required.filter(({ points }) => points === 0)
+  const safety = withoutPoints.filter(({ isSafety }) => isSafety).length
+  const others = withoutPoints.length - safety
+  const trivial = tests.filter(({ isTrivialPass, points }) => isTrivialPass && points > 0).map(({ id }) => id)
+
+  const sentences = [
+    safety > 0 && `The suite also has ${count(safety, "safety test")}, which only decide the cap.`,
+    others > 0 && `There are no points for ${count(others, "test")} of code that the skeleton already has.`,
+    trivial.length > 0 &&
+      `Code that does nothing passes ${formatSome(trivial)} too, so such a test counts as passed only once a related one does.`,
+    settings.dropped.length > 0 && `Not counted, for anybody: ${settings.dropped.join(", ")}.`,
+  ]
+  return sentences.filter((sentence) => sentence !== false)
+}

@@ -1,0 +1,205 @@
+/** Works out, for each thing that a student has handed in for a project, when it came and what it would earn. */
+import type { Stage } from "../../../course/stages.ts"
+import type { Student } from "../../people/roster.ts"
+import type { Collection, Facts, Result, RunId } from "../facts/facts.ts"
+import { runIdFor } from "../run/run-id.ts"
+import type { Course } from "../settings/course-folder.ts"
+import type { ProjectSettings } from "../settings/settings.ts"
+import type { Decisions } from "./decisions.ts"
+import { doubtAbout, type ReasonToDecide } from "./doubt.ts"
+import {
+  arrivalOf,
+  cameAfterClosing,
+  deadlineWith,
+  latenessOf,
+  type Arrival,
+  type Deadline,
+  type Lateness,
+  type Sighting,
+} from "./lateness.ts"
+import { pointsFor, scoreFor, type Points } from "./points.ts"
+import { haveSameCode } from "./same-code.ts"
+
+/** A project that has been collected, and so has a column in the gradebook. */
+export interface GradedProject {
+  readonly stage: Stage
+  readonly points: number
+  readonly settings: ProjectSettings
+  /** Its collections that are not void, oldest first. */
+  readonly collections: readonly Collection[]
+}
+
+/** A sighting, with the students that its authors stand for. */
+export interface OwnSighting extends Sighting {
+  readonly students: readonly Student[]
+}
+
+/** What a submission has earned by its tests. Those that the instructor has dropped are left out. */
+export interface Verdict extends Points, Result {
+  /** Whether two runs gave different verdicts. The better one is used. */
+  readonly isInconsistent: boolean
+  /** The score, after the late penalty. */
+  readonly score: number
+}
+
+type Standing =
+  | { readonly kind: "graded"; readonly verdict: Verdict }
+  | { readonly kind: "not run"; readonly run: RunId }
+  /** It counts once the instructor has given it a time. */
+  | { readonly kind: "in doubt"; readonly verdict: Verdict; readonly doubt: ReasonToDecide }
+  | { readonly kind: "unreadable"; readonly reason: string }
+  | { readonly kind: "closed" }
+  | { readonly kind: "void"; readonly reason: string }
+
+/** One version of a student's project, or something in their upload that could be one. */
+export interface Submission {
+  readonly id: string
+  /** The first collection that had it. */
+  readonly sighting: OwnSighting
+  /** All collections that have it and are not void. */
+  readonly foundIn: readonly Collection[]
+  readonly arrival: Arrival
+  readonly deadline: Deadline
+  readonly lateness: Lateness
+  /** Whether it cannot count without a decision, whatever its standing is. */
+  readonly isDoubtful: boolean
+  readonly standing: Standing
+}
+
+export type GradedSubmission = Submission & { readonly verdict: Verdict }
+
+/** Whether a submission was first seen after its deadline, in a source that says nothing about lateness. */
+export function isUntimed({ arrival, deadline, sighting: { collection, entry } }: Submission): boolean {
+  return arrival.kind === "unknown" && entry.repository === null && collection.time > (deadline.due ?? Infinity)
+}
+
+export interface ScoringContext {
+  readonly course: Course
+  readonly facts: Facts
+  readonly decisions: Decisions
+  readonly project: GradedProject
+  readonly student: Student
+  /** The student's entries in all collections of the project, including void ones, oldest first. */
+  readonly sightings: readonly OwnSighting[]
+}
+
+/** Returns the student's submissions, oldest first. */
+export function judgeSubmissions(context: ScoringContext): readonly Submission[] {
+  const submissions: Submission[] = []
+
+  for (const sighting of context.sightings) {
+    const id = sighting.entry.submission
+    const isNew = id !== null && !submissions.some((known) => known.id === id)
+    if (isNew) submissions.push(judgeSubmission(context, id, sighting, submissions))
+  }
+
+  return submissions.map((submission) => {
+    const reason = whyVoid(context, submission, submissions)
+    return reason === undefined ? submission : { ...submission, standing: { kind: "void", reason } }
+  })
+}
+
+export function deadlineFor({ course, decisions, project }: ScoringContext, authors: readonly Student[]): Deadline {
+  return deadlineWith(project.settings, decisions.extensionsOf(authors, project.stage.n), course.settings.timeZone)
+}
+
+function judgeSubmission(
+  context: ScoringContext,
+  id: string,
+  first: OwnSighting,
+  earlier: readonly Submission[],
+): Submission {
+  const { course, decisions, facts, project } = context
+  const isValid = ({ collection }: Sighting): boolean => project.collections.includes(collection)
+  const later = context.sightings.filter((each) => each !== first && each.entry.submission === id)
+
+  // A submission that only void collections have is still listed.
+  const sightings = [first, ...later].filter(isValid)
+  const [sighting = first] = sightings
+  const foundIn = sightings.map(({ collection }) => collection)
+
+  // A partner is often added after the first upload, and their extension counts all the same.
+  const authors = [sighting, ...sightings].flatMap(({ students }) => students)
+
+  const run = runIdFor(course, project.stage, id)
+  const earned = bestRunOf(context, facts.resultsOf(run))
+
+  // What a look has proved about a time stays true, even if the work that it found is void.
+  const time = decisions.timeOf(authors, id, foundIn) ?? timeOfSameCode(context, id, earned, earlier)
+  const arrival: Arrival =
+    time === undefined ? arrivalOf([first, ...later], facts.collections) : { kind: "exact", time, by: "instructor" }
+
+  const deadline = deadlineFor(context, authors)
+  const lateness = latenessOf(arrival, deadline, course.settings)
+  const submission = { id, sighting, foundIn, arrival, deadline, lateness }
+  const doubt = doubtAbout(submission, context.sightings.filter(isValid), project.collections)
+
+  function standing(): Standing {
+    const reason = decisions.whyCollectionIsVoid(sighting.collection)
+    if (reason !== undefined) return { kind: "void", reason }
+    if (cameAfterClosing(arrival, deadline)) return { kind: "closed" }
+    if (sighting.entry.unreadable !== undefined) return { kind: "unreadable", reason: sighting.entry.unreadable }
+    if (!earned) return { kind: "not run", run }
+
+    const verdict = { ...earned, score: scoreFor(earned.share, project.points, lateness.penaltyPercent) }
+    return doubt ? { kind: "in doubt", verdict, doubt } : { kind: "graded", verdict }
+  }
+
+  return { ...submission, isDoubtful: doubt !== undefined, standing: standing() }
+}
+
+/**
+ * Void code stays void under any id. But to reject a doubtful submission, such as a late one or an edit in the
+ * instructor's clone, says nothing against what the student has handed in properly.
+ */
+function whyVoid(
+  { decisions, facts, project, student }: ScoringContext,
+  { id, isDoubtful }: Submission,
+  all: readonly Submission[],
+): string | undefined {
+  const decision = decisions.voidSubmissionsOf(student).find(({ submission }) => {
+    const voided = all.find((each) => each.id === submission)
+    if (!voided || (voided.isDoubtful && !isDoubtful)) return false
+    return haveSameCode(facts, project.stage, voided.id, id)
+  })
+
+  return decision?.reason
+}
+
+/** The time that the instructor has given the same code under another id, unless the new one earns more after all. */
+function timeOfSameCode(
+  { facts, project }: ScoringContext,
+  id: string,
+  earned: Points | undefined,
+  earlier: readonly Submission[],
+): number | undefined {
+  for (const { id: other, arrival, standing } of earlier) {
+    if (arrival.kind !== "exact" || arrival.by !== "instructor") continue
+
+    const isNoBetter = standing.kind === "graded" && earned !== undefined && earned.share <= standing.verdict.share
+    if ((isNoBetter || standing.kind === "closed") && haveSameCode(facts, project.stage, other, id)) return arrival.time
+  }
+
+  return undefined
+}
+
+/** Scores a submission by its results. If two runs disagree, the student gets the benefit of the doubt. */
+function bestRunOf(
+  { course, project }: ScoringContext,
+  results: readonly Result[],
+): Omit<Verdict, "score"> | undefined {
+  const scored = results.map((result) => {
+    const tests = result.tests.filter(({ id }) => !project.settings.dropped.includes(id))
+    return { ...result, tests, ...pointsFor(tests, course.settings) }
+  })
+
+  const [best, ...others] = scored.toSorted((a, b) => b.share - a.share)
+  if (!best) return undefined
+
+  const failedIn = ({ tests }: Result): string =>
+    tests
+      .filter(({ passed }) => !passed)
+      .map(({ id }) => id)
+      .join()
+  return { ...best, isInconsistent: others.some((other) => failedIn(other) !== failedIn(best)) }
+}

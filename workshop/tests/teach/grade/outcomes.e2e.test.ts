@@ -1,0 +1,231 @@
+/** Tests that work which we cannot judge has no number, and how the instructor settles it. The results are made up. */
+import { readFileSync, renameSync, truncateSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, test } from "vitest"
+import { readSkeletons } from "../../../course/skeletons.ts"
+import { stages } from "../../../course/stages.ts"
+import { filesIn, writeFiles } from "../../../lib/files.ts"
+import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
+import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
+import { collection, entry } from "../../helpers/course.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import { expectFailure, expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
+import { studentProjectFiles } from "../../helpers/student-work.ts"
+import { cloneInto, logFile, makeHost, pushTo } from "./repositories.ts"
+import { collectFrom, correctLog, zip } from "./uploads.ts"
+
+const due = "projects: { 4: { due: 2020-01-01 12:00 }, 5: { due: 2020-01-01 12:00 } }\n"
+const replicationFile = "projects/05-log-replication/index.ts"
+
+const courseOf = (students: string, settings = "") => new CourseFolder(settings, { "roster.csv": students })
+
+/** The line for `course.yaml` that `grade` prints with a question. */
+async function lineToCopy(course: CourseFolder, question: string): Promise<string> {
+  return /- \{.*?\}/.exec(await expectFailure(course.command(), question))?.[0] ?? ""
+}
+
+test.each([undefined, "python", "go"])(
+  "work in its place raises no question in any project (language: %s)",
+  (language) => {
+    const folder = makeFolder({ ...readSkeletons(), ...Object.fromEntries(referenceSubmission(language)) })
+    const { entries } = collectFrom(folder, "1-11")
+
+    expect(entries.map((each) => each.unreadable ?? each.misplaced)).toEqual(stages.map(() => undefined))
+  },
+)
+
+test("nor does a student's own arrangement of the code", () => {
+  const { entries } = collectFrom(makeFolder(Object.fromEntries(studentProjectFiles())), "1-11")
+  expect(entries.flatMap((each) => each.unreadable ?? [])).toEqual([])
+})
+
+test("a project that needs a helper from an earlier one, which was not handed in, raises a question", () => {
+  const importing = (name: string) => makeFolder({ [replicationFile]: `import { ${name} } from "#04-the-log"` })
+
+  expect(collectFrom(importing("position"), "5").unreadable).toContain(`${logFile} is needed`)
+  expect(collectFrom(importing("termAt"), "5").unreadable).toBeUndefined()
+})
+
+test("a file that is too large to keep is named, and the rest is graded", () => {
+  const folder = makeFolder({ [logFile]: "fine", "demo.mp4": "" })
+  truncateSync(join(folder, "demo.mp4"), 51 * 2 ** 20)
+
+  expect(collectFrom(folder)).toMatchObject({ texts: ["fine"], remarks: [expect.stringMatching(/no copy of demo/)] })
+})
+
+describe.skipIf(process.platform === "win32")("an upload", () => {
+  test.each(["ben.7z", "ben.zip", "ben.pdf", "ben/report.pdf"])(
+    "%s is kept, and is 0 only once it is void",
+    async (name) => {
+      const course = courseOf("ben")
+      const source = makeFolder({ [name]: "some bytes" })
+      await course.collect(source)
+
+      expect(course.scores()).toEqual(["ben pending"])
+      expect(filesIn("submissions/uploads", course.path).map((file) => course.read(file))).toEqual(["some bytes"])
+      expect(course.read("out/report.html")).toContain("# ben, project 4")
+
+      course.configure(`void:\n${await lineToCopy(course, "# ben, project 4")}`)
+      await expectSuccess(course.command(`${source} 4`), "pending → 0")
+    },
+  )
+
+  test("is settled by a repaired copy and its time", async () => {
+    const course = courseOf("ben", due)
+    await course.collect(makeFolder({ "ben.7z": "some bytes" }))
+    await course.collect(makeFolder({ "ben/index.ts": workPassing(7) }))
+
+    const line = await lineToCopy(course, "It would get 7 of 10")
+    course.configure(`${due}times:\n${line.replace("YYYY-MM-DD HH:MM", "2020-01-01 11:00")}`)
+    await expectSuccess(course.command(), "pending → 7")
+  })
+
+  test("with several versions gets the best, and a backup raises a question only if it is better", async () => {
+    const course = courseOf("ada\nben\ncy\ndev")
+    const log = (passing: number): string => workPassing(passing) + correctLog()
+
+    const source = makeFolder({
+      "ada/raft-v1.zip": zip({ [logFile]: log(5) }),
+      "ada/raft-v2.zip": zip({ [logFile]: log(9) }),
+      [`ben/${logFile}`]: log(7),
+      "ben/old.txt": log(6),
+      [`cy/${logFile}`]: log(7),
+      "cy/new.txt": log(8),
+      "dev.ts": log(4),
+    })
+    await course.collect(source)
+
+    expect(course.scores()).toEqual(["ada 9", "ben 7", "cy pending", "dev 4"])
+  })
+
+  test("that release 6.0.0 could not read is no longer a 0, and the change is listed", async () => {
+    const course = courseOf("ben")
+    const remarks = ["no project folder such as `04-the-log/`: the submission contains projects.7z"]
+    new FactStore(course.path).addCollection(collection("2026-01-01", [entry("ben", null, { remarks })]), new Map())
+    course.write("out/grades.csv", "student,id,email,project 4,total,of\nben,,,0,0,10")
+
+    await expectFailure(course.command(), /0 → pending.*projects.7z/)
+  })
+})
+
+describe.skipIf(process.platform === "win32")("a repository", () => {
+  async function collectClone(host: string) {
+    const clones = makeFolder()
+    cloneInto(clones, "ben", host)
+
+    const course = courseOf("ben")
+    await course.collect(clones)
+    return { clones, course }
+  }
+
+  test("with better work on another branch raises a question, until the work is on the main one", async () => {
+    const host = makeHost(workPassing(3))
+    pushTo(host, "fix", workPassing(9))
+    const { clones, course } = await collectClone(host)
+    await expectFailure(course.command(), 'the branch "fix"')
+
+    pushTo(host, "main", workPassing(9))
+    await course.collect(clones)
+    expect(course.scores()).toEqual(["ben 9"])
+  })
+
+  test("with better work beside projects/ raises a question", async () => {
+    const host = makeHost("")
+    writeFiles(host, [["log.ts", workPassing(9) + correctLog()]])
+    pushTo(host, "main", workPassing(3))
+
+    expect((await collectClone(host)).course.scores()).toEqual(["ben pending"])
+  })
+
+  test("that cannot be fetched has no score until it can", async () => {
+    const host = makeHost(workPassing(3))
+    const { clones, course } = await collectClone(host)
+
+    renameSync(host, `${host}-away`)
+    await course.collect(clones)
+    expect(course.scores()).toEqual(["ben pending"])
+
+    renameSync(`${host}-away`, host)
+    await course.collect(clones)
+    expect(course.scores()).toEqual(["ben 3"])
+  })
+})
+
+describe.skipIf(process.platform === "win32")("a decision", () => {
+  const withCode = (four: string, five: string) =>
+    makeFolder({ [`ben/${logFile}`]: four, [`ben/${replicationFile}`]: workPassing(8) + five })
+
+  const firstIdIn = ({ path }: CourseFolder): string =>
+    new FactStore(path).read().collections[0]?.entries[0]?.submission ?? ""
+
+  test("to void code outlasts comments and edits to other projects, but not a rewrite", async () => {
+    const course = courseOf("ben")
+    await course.collect(withCode("a()", "copied()"), "5")
+    course.configure(`void: [{ submission: ${firstIdIn(course)}, student: ben, reason: Copied }]`)
+
+    await course.collect(withCode("b()", "// mine\n copied();"), "4-5")
+    expect(course.read("out/students/ben/feedback.md")).toMatch(/Project 4.*Result.*Project 5.*: 0 of 10.*set aside/s)
+
+    await course.collect(withCode("b()", "rewritten()"), "5")
+    expect(course.scores()).toEqual(["ben 0 8"])
+  })
+
+  test("on a time outlasts an edit to another project", async () => {
+    const course = courseOf("ben", due)
+    await course.collect(withCode("a()", "late()"), "5")
+    course.configure(`${due}times: [{ submission: ${firstIdIn(course)}, student: ben, time: 2020-01-02 11:00 }]`)
+
+    await course.collect(withCode("b()", "late()"), "5")
+    expect(course.scores()).toEqual(["ben 7.2"])
+  })
+
+  test("to void a late improvement leaves the punctual work alone", async () => {
+    const course = courseOf("ben", due)
+    await course.collect(withCode("a()", "same()"), "5")
+    await course.collect(withCode(workPassing(10), "same()"), "5")
+
+    const line = await lineToCopy(course, "instead of 8")
+    course.configure(`${due}void:\n${line.replace(/time: .* /, "reason: Late ")}`)
+    await expectSuccess(course.command(), "pending → 8")
+  })
+
+  test("on a team holds for the projects of that time, until the instructor names them", async () => {
+    const course = courseOf("ada\nben\ncy", "aliases: { team: [ada, ben] }")
+    await course.collect(makeFolder({ [`team/${logFile}`]: workPassing(10), [`cy/${logFile}`]: workPassing(5) }))
+
+    course.configure("aliases: { team: [ada, cy] }")
+    await expectSuccess(course.command(), "team, project 4: ada and ben")
+    await course.collect(makeFolder({ [`team/${replicationFile}`]: workPassing(9) }), "5")
+    expect(course.scores()).toEqual(["ada 10 9", "ben 10 0", "cy 5 9"])
+
+    course.configure("aliases: { team: { 4-5: [ada, cy] } }")
+    await expectSuccess(course.command(), "ben, project 4: 10 → 0")
+
+    course.configure("aliases: { team: { 4-5: ada, 5: cy } }")
+    await expectUsageError(course.command(), "course.yaml:3: team: expected")
+  })
+
+  test("by Moodle's worksheet outlasts that worksheet", async () => {
+    const heading = "Identifier,Full name,Status,Last modified (submission)\n"
+    const course = courseOf(`${heading}Participant 1,Ben,1 hour late,"Wednesday, 1 January 2020, 1:00 PM"`, due)
+    await course.collect(makeFolder({ "Ben_1_assignsubmission_file/index.ts": workPassing(10) }))
+
+    course.write("roster.csv", `${heading}Participant 2,Ben,No submission,-`)
+    await expectSuccess(course.command(), "9 of 10")
+  })
+})
+
+test.skipIf(process.platform === "win32")("--no-course prints a row for each student's files as they are", async () => {
+  const source = makeFolder({
+    "ben/index.ts": readFileSync(new URL("../../../../docs/teach/class/ben/index.ts", import.meta.url)),
+    "cy/index.ts": `import "node:child_process"\n${correctLog()}`,
+    "dev.7z": "some bytes",
+  })
+  cloneInto(source, "ada", makeHost("pushed"))
+  writeFiles(source, [[`ada/${logFile}`, correctLog()]])
+
+  const rows = /✔ ada (\d+) of \1 ✘ ben \d+ of \1 4\w\.\d.*✘ cy 0 of \1 .*child_process.*\? dev not judged: dev.7z/
+  expect(await expectFailure(`grade ${source} 4 --no-course`, rows)).not.toContain("Created")
+  await expectUsageError(`grade ${source} 4 --no-course --watch`, "no other option")
+})

@@ -1,0 +1,137 @@
+/** Tests which states have a number, what a roster tells us, and how the feedback explains a score. */
+import { expect, test } from "vitest"
+import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
+import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
+import { formatForCanvas, formatGrades } from "../../../teach/grade/out/grades-csv.ts"
+import { collection, entry, gradebookOf, gradeTests, person, resultWith, totalsOf } from "../../helpers/course.ts"
+
+const due = "projects: { 4: { due: 2027-02-05 23:59 }, 5: {} }\n"
+const extended = `${due}extensions: [{ student: ben, days: 5 }]`
+
+const passed = { id: "4a.1", title: "", rules: [1], points: 1, passed: true }
+const unwritten = { ...passed, passed: false, unwritten: true } as const
+
+test.each([
+  ["nothing", "2027-02-07", [], "not due"],
+  ["nothing", "2027-02-12", [], 0],
+  ["a skeleton", "2027-02-07", [entry("ben", "skeleton")], "not due"],
+  ["a skeleton", "2027-02-12", [entry("ben", "skeleton")], 0],
+  ["work that earns nothing", "2027-02-07", [entry("ben", "0")], 0],
+  ["work that Canvas calls late", "2027-02-07", [entry("ben", "8", { doubt: "marked late" })], 8],
+])("with an extension until 10 February, and %s on %s", (_, time, entries, total) => {
+  const results = { skeleton: [{ tests: [unwritten, { ...passed, points: 0 }], hasSecrets: false }] }
+  const collections = [collection(time, [entry("ada", "7"), ...entries])]
+
+  expect(totalsOf({ settings: extended, collections, results })).toEqual([7, total])
+})
+
+test("a folder with one repaired upload does not show that another student has missed their deadline", () => {
+  const collections = [
+    collection("2027-02-07", [entry("ada", "7"), entry("cy", "7")]),
+    collection("2027-02-12", [entry("cy", "7")]),
+  ]
+  expect(totalsOf({ settings: extended, roster: "ada\nben\ncy", collections })).toEqual([7, "not due", 7])
+})
+
+test.each([
+  ["complete and punctual", "10", "2027-02-05", 10],
+  ["complete but late", "10", "2027-02-07", "pending"],
+  ["incomplete", "9", "2027-02-05", "pending"],
+])("an unreadable upload beside work that is %s", (_, submission, time, total) => {
+  const entries = [entry("ada", "x", { unreadable: "damaged" }), entry("ada", submission, { time: Date.parse(time) })]
+  expect(totalsOf({ settings: due, roster: "ada", collections: [collection("2027-02-09", entries)] })).toEqual([total])
+})
+
+test("a state without a number changes nothing in Canvas, and holds back no other score", () => {
+  const roster = "Student,ID,Section,Project 4: The log (77)\nada,1,A,EX\nben,2,A,\ncy,3,A,"
+  const settings = `${extended}\nscores: [{ student: cy, project: 4, score: excused, reason: Ill }]`
+  const entries = ["ada", "ben", "cy"].map((name) => entry(name, "8"))
+  const collections = [collection("2027-02-07", []), collection("2027-02-08", entries, { project: 5 })]
+
+  const gradebook = gradebookOf({ roster, settings, collections })
+  const files = formatForCanvas(gradebook)
+
+  expect(formatGrades(gradebook)).toMatch(/ada,1,,excused,8,8,10\s+ben,2,,not due,8,not due,20\s+cy,3,,excused,8,8,10/)
+  expect(files.get("canvas.csv")).toMatch(/,10,10\s+ada,1,A,EX,8\s+$/)
+  expect(files.get("canvas-project-5.csv")).toMatch(/ben,2,A,8\s+cy,3,A,8/)
+})
+
+test("Gradescope gets the reason for an unreadable upload, and no score", () => {
+  const { gradebook, row } = gradeTests({ 4: [] }, "", { unreadable: "a.7z cannot be read" })
+  const results = JSON.stringify(toGradescope(gradebook, row, []))
+
+  expect(results).toContain("a.7z cannot be read")
+  expect(results).not.toContain('"score"')
+})
+
+test.each([
+  ["1 day 9 hours late", "Sunday, 7 February 2027, 9:00 AM", 8],
+  ["6 mins 20 secs late", "Saturday, February 6, 2027, 12:05 AM", 9],
+  ["13 hours 1 min late", "Saturday, 6 February 2027, 13:00", 9],
+  ["Submitted for grading", "Friday, 5 February 2027, 11:00 PM", 10],
+  ["1 day 3 hours late", "Sunday, 7 February 2027, 9:00 AM", "pending"],
+  ["2 hours late", "Friday, 5 February 2027, 11:00 PM", "pending"],
+  ["Submitted for grading", "Sunday, 7 February 2027, 9:00 AM", "pending"],
+  ["1 day 9 hours late", "07/02/27", "pending"],
+])("Moodle's %j at %j gives %j", (status, time, total) => {
+  const roster = `Identifier,Full name,Status,Last modified (submission)\nParticipant 1,Ada,${status},"${time}"`
+  const collections = [collection("2027-02-09", [entry(person("Ada", "Participant 1"), "10")])]
+
+  expect(totalsOf({ settings: due, roster, collections })).toEqual([total])
+})
+
+test("an old worksheet does not make a later version punctual", () => {
+  const roster = 'Identifier,Name,Last modified (submission)\nParticipant 1,Ada,"Friday, 5 February 2027, 9:00 AM"'
+  const ada = person("Ada", "Participant 1")
+  const collections = [collection("2027-02-07", [entry(ada, "5")]), collection("2027-02-09", [entry(ada, "10")])]
+
+  expect(totalsOf({ settings: due, roster, collections })).toEqual(["pending"])
+})
+
+test.each([
+  ["raft-ben", "Ben Li"],
+  ["ben@example.edu_1_handin", "Ben Li"],
+  ["raft-Quill-Dev-2", "Ada Quill"],
+  ["project-4", undefined],
+  ["raft-reuben", undefined],
+  ["raft-ada-ben", undefined],
+  ["ben@elsewhere.org_1_handin", undefined],
+  ["reuben@example.edu_1_handin", undefined],
+  ["ben.marsh", undefined],
+  ["Ben Marsh", undefined],
+  ["solution-for-ben", undefined],
+])("the folder %s is the work of %s", (name, student) => {
+  const roster = "name,id,email,login\nAda Quill,4,ada@example.edu,quill-dev\nBen Li,1,ben@example.edu,"
+  const collections = [collection("2027-01-01", [entry(name, "10")])]
+  const { rows } = gradebookOf({ roster, collections, settings: "ignored: [solution-for-ben]" })
+
+  expect(rows.find(({ total }) => total.outcome.score === 10)?.student.student).toBe(student)
+})
+
+test.each([
+  "ID,Vollständiger Name,E-Mail-Adresse,Status\nTeilnehmer/in1,Ada Quill,ada@x,Abgegeben",
+  "Identifiant,Nom complet,Adresse de courriel\nParticipant1,Ada Quill,ada@x",
+  "Name;E-Mail-Adresse\nAda Quill;ada@x",
+  "Vorname,Nachname\nAda,Quill",
+])("the roster %j is refused, with a way to name its columns", (roster) => {
+  expect(() => gradebookOf({ roster })).toThrow("Name the columns in the file's first line")
+})
+
+test("a column that we do not need may have any heading", () => {
+  expect(gradebookOf({ roster: "email,Gruppe\nada@x,Montag\nben@x,Montag" }).rows).toHaveLength(2)
+})
+
+test("the feedback shows the tests that count, the bonus, the cap and the penalty", () => {
+  const tests = [
+    ...resultWith(8).tests,
+    { ...passed, id: "4b.1", points: 0 },
+    { ...passed, id: "4c.1", isOptional: true, points: 3 },
+    { ...unwritten, id: "4c.2", isOptional: true },
+    { ...passed, id: "4i.1", points: 0, passed: false, isSafety: true, unsafe: true },
+  ] as const
+  const { gradebook, row } = gradeTests({ 4: tests }, due, { time: Date.parse("2027-02-07T12:00Z") })
+  const feedback = formatFeedback(gradebook, row)
+
+  expect(feedback).toMatch(/8\/10 × 10 = 8\..*3\/4 × 20% × 10 = 1.5\..*9\.5.*50% × 10 = 5\..*5 × 80% = 4\..*4 of 10/s)
+  expect(feedback).not.toContain("not written")
+})
