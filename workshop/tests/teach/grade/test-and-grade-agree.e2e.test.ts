@@ -138,6 +138,11 @@ test("grade finds a project whose folders and index.ts are spelled with capital 
   expect(await runGrader(makeFolder({ "Projects/04-The-Log/Index.ts": solution }))).toBe("passed")
 })
 
+test("grade supplies a contract that was not handed in", async () => {
+  const text = `export * from "./contract.ts"\n${solution}`
+  expect(await runGrader(makeFolder({ [`${projectFolder}/index.ts`]: text }))).toBe("passed")
+})
+
 test("the command applies these rules", async () => {
   const { sourceRoot } = projectWith("Math.clamp = 1")
   await expectFailure(`test 4a.1 --subject ${sourceRoot}`, "index.ts:2")
