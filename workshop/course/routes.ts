@@ -2,7 +2,7 @@
  * A route is an order in which a student takes the projects. This file defines the routes, stores the student's choice,
  * and works out which projects they have skipped.
  */
-import { exists, join, readText, writeAtomically } from "#host/files"
+import { isFile, join, readText, writeAtomically } from "#host/files"
 import { isInAnotherLanguage } from "./project-files.ts"
 import { changedFiles } from "./skeletons.ts"
 import { fullStage, stages, stagesOf, raftStages, type Stage } from "./stages.ts"
@@ -38,9 +38,9 @@ export const routeFile = {
 } as const
 
 /** The route that the student has chosen, if any. */
-export function chosenRoute(): Route | undefined {
-  const file = join(root, routeFile.path)
-  const lines = exists(file) ? readText(file).split("\n") : []
+export function chosenRoute(sourceRoot = root): Route | undefined {
+  const file = join(sourceRoot, routeFile.path)
+  const lines = isFile(file) ? readText(file).split("\n") : []
   return lines.map((line) => line.trim()).find(isRoute)
 }
 

@@ -14,7 +14,7 @@ import { changedFiles } from "../../course/skeletons.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../compile/code-source.ts"
-import { failuresOf, isWrong, type SuiteOutcome, type TestOutcome } from "../run/outcome.ts"
+import { failuresOf, hasTimedOut, isWrong, type SuiteOutcome, type TestOutcome } from "../run/outcome.ts"
 import type { ProjectOptions, SuiteRunner } from "../run/suite-runner.ts"
 import { defaultConfig, type Failure, type FailureKind, type TestConfig } from "../suite/protocol.ts"
 
@@ -35,9 +35,6 @@ const repeatableKinds: ReadonlySet<FailureKind | undefined> = new Set([
 ])
 
 const isRepeatable = ({ failure }: TestOutcome): boolean => repeatableKinds.has(failure?.kind)
-
-const hasTimedOut = ({ failure }: TestOutcome): boolean =>
-  failure?.kind === "cpu-timeout" || failure?.kind === "wait-timeout"
 
 /** A test that has timed out gets this share of its limits, since the student has waited for it once already. */
 const timeShareAfterTimeout = 1 / 4

@@ -38,6 +38,9 @@ export const isWrong = ({ failure }: TestOutcome): boolean =>
 /** Whether a slow test was skipped because a test of an earlier step fails. It has neither passed nor failed. */
 export const isSkipped = ({ failure }: TestOutcome): boolean => failure?.kind === "skipped"
 
+export const hasTimedOut = ({ failure }: TestOutcome): boolean =>
+  failure?.kind === "cpu-timeout" || failure?.kind === "wait-timeout"
+
 /** Whether no test could run. */
 export const doesNotLoad = ({ tests }: SuiteOutcome): boolean =>
   tests.length > 0 && tests.every(({ failure }) => failure?.kind === "load")

@@ -77,6 +77,8 @@ export const result = z.object({
   tests: z.array(testRecord).readonly(),
   /** Whether the run had private tests or seeds, so that its messages must be kept from the student. */
   hasSecrets: z.boolean(),
+  /** Whether it ran on the student's own earlier projects, because it does worse on the reference solutions. */
+  isOnOwnEarlierProjects: z.literal(true).optional(),
 })
 
 /** A paper is `incomplete` while a person has to grade an answer, and `withdrawn` if its answers were taken back. */

@@ -6,6 +6,7 @@ import { limitBundler } from "../../../test-runner/compile/node/bundler-process.
 import type { Result, ProjectFiles } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
 import { addsTests, nothingPrivate, type PrivateTests } from "../settings/private.ts"
+import { gradeOnBestEarlierProjects, type ChosenRun } from "./earlier-projects.ts"
 import { requireUsefulFiles } from "./private-tests.ts"
 import { withPublicMessages } from "./secrets.ts"
 import { SubmissionGrader } from "./submission-grader.ts"
@@ -55,11 +56,18 @@ export async function startGraders({ settings, privateTests }: Course, after: Af
   }
 
   async function run(stage: Stage, files: ProjectFiles, isTrusted: boolean): Promise<Result> {
-    const outcomes = await graderFor(isTrusted).grade(stage, files)
+    const grader = graderFor(isTrusted)
+    const chosen: ChosenRun =
+      settings.earlierProjects === "reference"
+        ? await gradeOnBestEarlierProjects(grader, stage, files)
+        : { tests: await grader.grade(stage, files) }
 
     const hasSecrets = settings.seeds !== 0 || addsTests(privateTests, stage)
-    if (!hasSecrets) return { tests: toTestRecords(stage, outcomes), hasSecrets }
-    return { tests: await withPublicMessages(outcomes, publicGraderFor(isTrusted), stage, files), hasSecrets }
+    const tests = hasSecrets
+      ? await withPublicMessages(chosen, publicGraderFor(isTrusted), stage, files)
+      : toTestRecords(stage, chosen.tests)
+
+    return { tests, hasSecrets, ...(chosen.own && { isOnOwnEarlierProjects: true }) }
   }
 
   return { check, run }
