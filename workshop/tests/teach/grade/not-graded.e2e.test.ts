@@ -55,6 +55,26 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     },
   )
 
+  test("slow code that passes its required tests does not run out of time", async () => {
+    const sleep = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)"
+    const files = new Map([[index, Buffer.from(`${sleep}\n${solution}`)]]) // it is loaded again for each test
+
+    const tests = await makeGrader({ seconds: 2 }).grade(stage, files, (all) => all.slice(0, 9))
+    expect(tests.filter(({ failure }) => failure)).toEqual([])
+  })
+
+  test("an infinite loop in one chapter does not use up the time of another", async () => {
+    const path = "projects/11-the-rest-of-raft/backtracking.ts"
+    const files = new Map(referenceSubmission(undefined))
+    files.set(path, Buffer.from(String(files.get(path)).replace("const stepped", "for (;;);\nconst stepped")))
+
+    const selected = onlyTests("11b.1", "11b.2", "11b.3", "11g.1")
+    const tests = await makeGrader({ seconds: 4 }).grade(parseStage("11"), files, selected)
+
+    expect(tests.map(({ failure }) => failure?.summary).join()).toContain("not run")
+    expect(tests.at(-1)).toMatchObject({ id: "11g.1", failure: undefined })
+  })
+
   test("a test that throws on the reference solution too is not the student's fault", async () => {
     const test = `import { test, group } from "#suite"
       group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("a mistake in the test") }))`
