@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util"
 import { removeTempFolder } from "#host/temp-folders"
 import { buildsOn } from "../../../course/imported-stages.ts"
 import { isInAnotherLanguage } from "../../../course/project-files.ts"
-import { categoryOf, groupOf } from "../../../course/required.ts"
+import { categoryOf, groupOf, pointsOf } from "../../../course/required.ts"
 import { chosenRoute, stagesOnRoute } from "../../../course/routes.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
@@ -21,9 +21,8 @@ import { failuresOf, hasTimedOut, type TestOutcome } from "../../../test-runner/
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { badPathCodes } from "../collect/unpack.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
-import { pointsFor } from "../score/points.ts"
 import { NeedsTrust, type OwnEarlierProjects, type SubmissionGrader } from "./submission-grader.ts"
-import { toTestRecords } from "./test-records.ts"
+import { requiredAndOptionalIn, toTestRecords } from "./test-records.ts"
 
 /** One run of a whole suite. Verdicts from different runs are never mixed, since no program would have earned them. */
 export interface ChosenRun {
@@ -32,8 +31,8 @@ export interface ChosenRun {
   readonly own?: OwnEarlierProjects
 }
 
-/** Runs are compared under the default settings, because a result outlives a change to the course's. */
-const defaultScoring = { bonusPercent: 20, unsafeCapPercent: 50 }
+/** The default cap for an unsafe Raft. A result outlives a change to the course's cap, and so must not depend on it. */
+const maxShareIfUnsafe = 0.5
 
 /**
  * @param grader  one that uses the reference solutions to the earlier projects
@@ -147,6 +146,17 @@ function isBetter(stage: Stage, run: ChosenRun, best: ChosenRun): boolean {
   // Even if it earns nothing either, this run has the failures that the student sees at home.
   if (loadErrorOf(best) !== undefined) return loadErrorOf(run) !== loadErrorOf(best)
 
-  const shareOf = ({ tests }: ChosenRun): number => pointsFor(toTestRecords(stage, tests), defaultScoring).share
-  return shareOf(run) > shareOf(best)
+  const earned = earnedIn(stage, run)
+  const toBeat = earnedIn(stage, best)
+  if (earned.requiredShare === toBeat.requiredShare) return earned.points > toBeat.points
+  return earned.requiredShare > toBeat.requiredShare
+}
+
+function earnedIn(stage: Stage, { tests }: ChosenRun): { readonly requiredShare: number; readonly points: number } {
+  const records = toTestRecords(stage, tests)
+  const earning = records.filter(({ passed, isTrivialPass }) => passed && !isTrivialPass)
+  const share = pointsOf(requiredAndOptionalIn(earning).required) / pointsOf(requiredAndOptionalIn(records).required)
+
+  const isCapped = records.some(({ isSafety, passed }) => isSafety && !passed)
+  return { requiredShare: isCapped ? Math.min(share, maxShareIfUnsafe) : share, points: pointsOf(earning) }
 }
