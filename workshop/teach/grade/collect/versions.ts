@@ -45,8 +45,9 @@ export function versionsOf(
 
   // A file whose place is empty, and that has no rival for it, can only belong there.
   const misplaced = findMisplaced(stage, upload, [first, ...others])
+  const isEmpty = (place: string): boolean => [first, ...others].every((files) => !files.has(place))
   const isOnlyFor = (place: string): boolean => misplaced.filter((file) => file.place === place).length === 1
-  const moved = misplaced.filter(({ place }) => !first.has(place) && isOnlyFor(place))
+  const moved = misplaced.filter(({ place }) => isEmpty(place) && isOnlyFor(place))
   const rivals = misplaced.filter((file) => !moved.includes(file) && !isUnchanged(stage, file))
 
   const isAbsent = parents.length === 0 && misplaced.length === 0 && !first.has(indexOf(stage))
@@ -54,8 +55,9 @@ export function versionsOf(
 
   // A single rival is tried, so that a backup such as `old.ts` raises no question unless it is better.
   const main = withFiles(first, moved)
-  const tried = rivals.length === 1 ? rivals : []
-  const untried = rivals.length === 1 ? [] : rivals
+  const hasOneAlternative = rivals.length === 1 && others.length === 0
+  const tried = hasOneAlternative ? rivals : []
+  const untried = hasOneAlternative ? [] : rivals
   const all = [
     ...[main, ...others].map((files) => ({ files })),
     ...tried.map((file) => ({ files: withFiles(main, [file]), misplaced: oneLine(describeMisplaced(file)) })),

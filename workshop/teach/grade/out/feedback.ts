@@ -101,6 +101,7 @@ function formatSummary(settings: Settings, { project }: ProjectScore, best: Grad
   const { commit } = best.sighting.entry
   const sentences = [
     `Result: ${describeResult(best.verdict)}.`,
+    best.verdict.isOnOwnEarlierProjects && "It ran on your own earlier projects, since it relies on something in them.",
     commit !== null && `Commit ${commit.slice(0, 12)}.`,
     !isNotStarted(best.verdict) && describeTiming(best, settings.timeZone),
   ]

@@ -29,6 +29,7 @@ export function describeSubmission(
 
   if ("verdict" in standing) {
     const { verdict } = standing
+    if (verdict.isOnOwnEarlierProjects) sentences.push("It ran on the student's own earlier projects.")
     sentences.push(...describeArithmetic({ ...submission, verdict }, project, settings))
     if (verdict.isInconsistent) sentences.push("Two runs gave different verdicts, and the better one is used.")
   }

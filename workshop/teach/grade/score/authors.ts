@@ -21,17 +21,21 @@ export class Authors {
   readonly #roster: Roster
   readonly #settings: Settings
   readonly #ignored: ReadonlySet<string>
+  /** The people in Moodle's earlier worksheets, by their ids there. Their addresses tell namesakes apart. */
+  readonly #participants: ReadonlyMap<string | null, Person>
   /** The students that each author stands for. An author that nobody could identify is not in here. */
   readonly #students = new Map<Person, readonly Student[]>()
   /** The students that an author's name has stood for. The settings can name a student by it. */
   readonly #byAuthorsName = new Map<string, Set<Student>>()
 
   /** @throws UsageError if an alias names nobody on the roster */
-  constructor(roster: Roster, settings: Settings, { collections, markings, memberships }: Facts) {
+  constructor(roster: Roster, settings: Settings, { collections, markings, memberships, worksheets }: Facts) {
     this.#roster = roster
     this.#settings = settings
     this.#ignored = new Set(settings.ignored.map(foldCase))
 
+    const people = worksheets.flatMap(({ rows }) => rows.map(({ person }) => person))
+    this.#participants = new Map(people.filter(hasMoodleId).map((person) => [person.id, person]))
     this.aliases = new Aliases(settings, roster, memberships, (name, path) => this.named(name, path))
 
     for (const { entries, project } of collections) {
@@ -86,7 +90,9 @@ export class Authors {
 
     // An alias for a mere name must not take the work of a namesake whom the roster knows by their id or address.
     const isOnlyForName = alias === foldCase(author.student) && alias !== foldCase(formatPerson(author))
-    const student = this.#roster.identify(author, hasNamesake)
+    const student =
+      this.#roster.identify(author, hasNamesake) ??
+      this.#roster.identify(this.#participants.get(author.id) ?? author, hasNamesake)
     if (alias !== undefined && !(isOnlyForName && student)) return this.aliases.studentsOf(alias, project)
 
     // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.

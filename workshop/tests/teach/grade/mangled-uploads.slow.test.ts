@@ -6,7 +6,7 @@ import { Header } from "tar"
 import { expect, test } from "vitest"
 import { removeTempFolder } from "#host/temp-folders"
 import { isGiven } from "../../../course/project-files.ts"
-import { readSkeletons } from "../../../course/skeletons.ts"
+import { countStubs, readSkeletons } from "../../../course/skeletons.ts"
 import { parseStage, type Stage } from "../../../course/stages.ts"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { gradeOne } from "../../../teach/grade/grade-one.ts"
@@ -25,11 +25,11 @@ const skeletonOf = ({ name }: Stage): readonly File[] =>
 /** The files that a student has written: the reference's, and a helper that no skeleton has. */
 function workOn(stage: Stage): readonly File[] {
   const reference = referenceSubmission(undefined)
-  const paths = skeletonOf(stage).flatMap(([path]) => (!isGiven(path) && reference.has(path) ? path : []))
+  const own = skeletonOf(stage).filter(([path]) => !isGiven(path))
 
-  const files = paths.map((path): File => {
-    const helperImport = path.endsWith("/index.ts") ? 'import "./helper.ts"\n' : ""
-    return [path, Buffer.from(helperImport + String(reference.get(path)))]
+  const files = own.map(([path, skeleton]): File => {
+    const solution = `import "${path.includes("/optional/") ? ".." : "."}/helper.ts"\n${String(reference.get(path))}`
+    return [path, countStubs(String(skeleton)) > 0 ? Buffer.from(solution) : skeleton]
   })
   return [...files, [`projects/${stage.name}/helper.ts`, Buffer.from("export const help = 1\n")]]
 }

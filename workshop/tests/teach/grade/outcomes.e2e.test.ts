@@ -207,12 +207,13 @@ describe.skipIf(process.platform === "win32")("a decision", () => {
   })
 
   test("by Moodle's worksheet outlasts that worksheet", async () => {
-    const heading = "Identifier,Full name,Status,Last modified (submission)\n"
-    const course = courseOf(`${heading}Participant 1,Ben,1 hour late,"Wednesday, 1 January 2020, 1:00 PM"`, due)
+    const heading = "Identifier,Full name,Email address,Status,Last modified (submission)\n"
+    const course = courseOf(`${heading}Participant 1,Ben,a@x,1 hour late,"Wednesday, 1 January 2020, 1:00 PM"`, due)
     await course.collect(makeFolder({ "Ben_1_assignsubmission_file/index.ts": workPassing(10) }))
 
-    course.write("roster.csv", `${heading}Participant 2,Ben,No submission,-`)
-    await expectSuccess(course.command(), "9 of 10")
+    course.write("roster.csv", `${heading}Participant 2,Ben,b@x,No submission,-\nParticipant 3,Ben,a@x,No submission,-`)
+    await expectSuccess(course.command(), "grades.csv")
+    expect(course.scores()).toEqual(["Ben 0", "Ben 9"])
   })
 })
 
