@@ -1,4 +1,4 @@
-/** Lists the code of the command itself, which is what a kit gets and what a grade depends on. */
+/** Lists the code of the command itself, which is what a kit gets. */
 import { filesIn } from "../lib/files.ts"
 
 /** These folders only adapt our code to the editor or to Vitest. */

@@ -32,7 +32,7 @@ export function gradescope(file: string, which: string, { course: folder }: { re
   const course = openCourse(folder)
   requireProjects(course.settings, projects)
 
-  const otherSuites = describeOtherSuites(course)
+  const otherSuites = describeOtherSuites(course, projects)
   if (otherSuites !== undefined) throw new UsageError(otherSuites)
 
   const authors = new Authors(readRoster(folder), course.settings, new FactStore(folder).read())

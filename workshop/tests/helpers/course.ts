@@ -52,7 +52,7 @@ interface MadeUpCourse {
 export function gradebookOf(madeUp: MadeUpCourse): Gradebook {
   const { roster = "ada\nben", collections = [], markings = [], results = {} } = madeUp
   const settings = parseSettings("course.yaml", `timeZone: America/New_York\n${madeUp.settings ?? ""}`)
-  const course = { folder: "", settings, suites: "", privateTests: nothingPrivate }
+  const course = { folder: "", settings, suites: new Map(), privateTests: nothingPrivate }
   const classList = readClassList(join(makeFolder({ "roster.csv": roster }), "roster.csv"))
 
   function resultsOf({ submission }: { readonly submission: string }): readonly Result[] {

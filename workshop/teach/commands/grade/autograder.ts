@@ -47,7 +47,7 @@ export async function gradeInAutograder(
   const wanted = projects === undefined ? stagesOf(Object.keys(settings.projects).map(Number)) : parseStages(projects)
   requireProjects(settings, wanted)
 
-  const otherSuites = describeOtherSuites(course)
+  const otherSuites = describeOtherSuites(course, wanted)
   if (otherSuites !== undefined) throw new UsageError(otherSuites)
 
   try {

@@ -4,7 +4,7 @@ import type { RunId } from "../../grade/facts/facts.ts"
 import { startGraders } from "../../grade/run/graders.ts"
 import { isInShard, runMissing, type RunProblem, type Shard } from "../../grade/run/run-missing.ts"
 import { computeGradebook, missingRuns } from "../../grade/score/gradebook.ts"
-import { describeOtherSuites, openCourse, readRoster } from "../../grade/settings/course-folder.ts"
+import { describeOtherSuites, hasOtherSuite, openCourse, readRoster } from "../../grade/settings/course-folder.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { isInterrupted, withCleanUp } from "../../../lib/clean-up.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
@@ -33,14 +33,19 @@ export async function runSuites(
   const course = openCourse(folder)
 
   const missing = missingRuns(computeGradebook(course, readRoster(folder), store.read()))
-  const runs = shouldRun ? missing.filter((run) => !shard || isInShard(run, shard)) : []
+  const wanted = shouldRun ? missing.filter((run) => !shard || isInShard(run, shard)) : []
 
   const hasDroppedTests = ({ n }: Stage): boolean => (course.settings.projects[n]?.dropped.length ?? 0) > 0
-  const toCheck = stages.filter((stage) => hasDroppedTests(stage) || runs.some(({ project }) => project === stage.n))
-  if (toCheck.length === 0) return []
+  const needed = stages.filter((stage) => hasDroppedTests(stage) || wanted.some(({ project }) => project === stage.n))
+  const toCheck = needed.filter((stage) => !hasOtherSuite(course, stage))
 
-  const otherSuites = describeOtherSuites(course)
-  if (otherSuites !== undefined) return runs.map((run) => ({ run, kind: "other suites", reason: otherSuites }))
+  const canRun = ({ project }: RunId): boolean => toCheck.some(({ n }) => n === project)
+  const runs = wanted.filter(canRun)
+  const reason = describeOtherSuites(course, needed) ?? ""
+  const heldBack = wanted
+    .filter((run) => !canRun(run))
+    .map((run): RunProblem => ({ run, kind: "other suites", reason }))
+  if (toCheck.length === 0) return heldBack
 
   return await withCleanUp(async (after) => {
     after(() => {
@@ -49,7 +54,7 @@ export async function runSuites(
 
     const graders = await startGraders(course, after)
     for (const stage of toCheck) await graders.check(stage)
-    if (runs.length === 0) return []
+    if (runs.length === 0) return heldBack
 
     const line = progressLine()
     const started = performance.now()
@@ -67,7 +72,7 @@ export async function runSuites(
 
     const seconds = ((performance.now() - started) / 1000).toFixed(1)
     print(`Ran ${count(runs.length - problems.length, "submission")} in ${seconds} s.`)
-    return problems
+    return [...heldBack, ...problems]
   })
 }
 

@@ -11,8 +11,11 @@ import type { Course } from "../settings/course-folder.ts"
 export function runIdFor({ settings, suites, privateTests }: Course, stage: Stage, submission: string): RunId {
   const { earlierProjects, seeds, limits, trusted } = settings
   const isTrusted = trusted.includes(submission)
+
+  // In a course of release 6.0.0, all folders have the same digest, and the stored ids have it once.
+  const digests = new Set(privateTests.suiteFoldersFor(stage).map((folder) => suites.get(folder)))
   const all = [
-    suites,
+    ...digests,
     privateTests.digestFor(stage),
     earlierProjects,
     seeds,

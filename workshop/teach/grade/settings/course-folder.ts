@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path"
 import { writeAtomically } from "#host/files"
-import { kitFile, stages } from "../../../course/stages.ts"
+import { formatProjects, kitFile, stages, type Stage } from "../../../course/stages.ts"
 import { realPlaceOf } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { root } from "../../../lib/root.ts"
@@ -15,7 +15,7 @@ import { formatRoster, Roster } from "../../people/roster.ts"
 import { courseFiles } from "./layout.ts"
 import { nothingPrivate, openPrivate, type PrivateTests } from "./private.ts"
 import { defaultPoints, parseSettings, type Settings } from "./settings.ts"
-import { formatSuitesSetting, parseSuitesSetting, suitesInClone } from "./suites-version.ts"
+import { digestInClone, formatSuitesSetting, parseSuitesSetting, type SuitesVersion } from "./suites-version.ts"
 import { machineTimeZone } from "./times.ts"
 
 /** What the instructor has decided. The facts that these decisions apply to are in `facts/`. */
@@ -23,7 +23,7 @@ export interface Course {
   readonly folder: string
   readonly settings: Settings
   /** The version of the suites that decides the scores: see `suites-version.ts`. */
-  readonly suites: string
+  readonly suites: SuitesVersion
   readonly privateTests: PrivateTests
 }
 
@@ -41,7 +41,7 @@ export function openCourse(folder: string): Course {
   }
 
   const settings = parseSettings(settingsPath(folder), readText(settingsPath(folder)))
-  const suites = parseSuitesSetting(settings.suites)?.digest
+  const suites = parseSuitesSetting(settings.suites)?.version
   if (suites === undefined) {
     throw settings.errorAt(["suites"], `expected a version. For this clone, write "suites: ${formatSuitesSetting()}"`)
   }
@@ -49,15 +49,26 @@ export function openCourse(folder: string): Course {
   return { folder, settings, suites, privateTests: openPrivate(folder) }
 }
 
-/** If this clone's suites are not the course's, returns an explanation with the two ways to go on. */
-export function describeOtherSuites({ suites, settings }: Course): string | undefined {
-  if (suites === suitesInClone()) return undefined
+/** Whether this clone's version of a project's suite differs from the course's. */
+export function hasOtherSuite({ suites, privateTests }: Course, stage: Stage): boolean {
+  return privateTests.suiteFoldersFor(stage).some((folder) => suites.get(folder) !== digestInClone(folder))
+}
+
+/** If this clone has another suite for one of these projects, returns an explanation with the two ways to go on. */
+export function describeOtherSuites(course: Course, projects: readonly Stage[]): string | undefined {
+  if (!projects.some((stage) => hasOtherSuite(course, stage))) return undefined
+
+  // All of the course's projects that differ are named, since the new value runs all of them again.
+  const { settings } = course
+  const differing = formatProjects(
+    stages.filter((stage) => stage.n in settings.projects && hasOtherSuite(course, stage)),
+  )
 
   const commit = parseSuitesSetting(settings.suites)?.commit
   const goBack =
     commit === undefined ? "use the clone that it was started with" : `run "git checkout ${commit}" and "npm ci"`
   const goForward = `write "suites: ${formatSuitesSetting()}" in ${courseFiles.settings}`
-  return `This clone has another version of the suites than the course, so it runs nothing. To keep the course's version, ${goBack}. To grade every submission again with this clone's, ${goForward}.`
+  return `For ${differing}, this clone has another version of the suites than the course, so it runs nothing there. To keep the course's version, ${goBack}. To grade ${differing} again with this clone's, ${goForward}.`
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Finds and validates the instructor's own tests and planted bugs in a course folder. */
-import { realpathSync } from "node:fs"
+import { readFileSync, realpathSync } from "node:fs"
 import { join, sep } from "node:path"
 import { hashFiles, readFiles } from "../../../lib/files.ts"
 import { stages, testingStage, raftStages, type Stage } from "../../../course/stages.ts"
@@ -10,6 +10,7 @@ import { problemsIn } from "../../verify/change-problems.ts"
 import { changesInDiff } from "../../verify/changes.ts"
 import { messageOf } from "../../../lib/text/style.ts"
 import { instructorsFilesIn, isAboutStudents, pathFrom, seemsMeantToCount, withImports } from "./private-files.ts"
+import { suiteFoldersNamedIn, type SuiteFolder } from "./suites-version.ts"
 
 /**
  * What an instructor adds to the suites. Both kinds of file are optional:
@@ -27,6 +28,8 @@ export interface PrivateTests {
   readonly readable: readonly string[]
   /** SHA-256 of the files that a project's results depend on. Empty if nothing is added to that project. */
   readonly digestFor: (stage: Stage) => string
+  /** The folders of our suites that a project's results depend on: its own, and those that its private tests name. */
+  readonly suiteFoldersFor: (stage: Stage) => readonly SuiteFolder[]
 }
 
 export const nothingPrivate: PrivateTests = {
@@ -36,6 +39,7 @@ export const nothingPrivate: PrivateTests = {
   files: [],
   readable: [],
   digestFor: () => "",
+  suiteFoldersFor: (stage) => [stage],
 }
 
 /** The project whose suite uses the private bugs: the students' own tests must find them. */
@@ -102,6 +106,11 @@ function readFolder(folder: string): PrivateTests {
     return hashFiles(readFiles(paths, folder))
   })
 
+  const suiteFoldersFor = memoize((stage: Stage): readonly SuiteFolder[] => {
+    const texts = filesFor(testsOf(stage), []).map((path) => readFileSync(path, "utf8"))
+    return [stage, ...suiteFoldersNamedIn(texts.join("\n"))]
+  })
+
   const files = filesFor(entryFiles, inTests)
   const folders = ["tests", "bugs"].map(inFolder)
   const elsewhere = files.filter((file) => !folders.some((each) => file.startsWith(each + sep)))
@@ -113,6 +122,7 @@ function readFolder(folder: string): PrivateTests {
     files,
     readable: [...folders, ...elsewhere],
     digestFor,
+    suiteFoldersFor,
   }
 }
 

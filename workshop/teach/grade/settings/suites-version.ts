@@ -1,48 +1,63 @@
 /**
- * The version of the suites, which is a digest of all the code that can change a test's verdict. A course records it,
- * so that every assistant runs the same tests, and so that `git pull` changes no score.
+ * The version of the suites, which has a digest for each project of all that can change its tests' verdicts. A course
+ * records it, so that every assistant runs the same tests, and so that `git pull` changes no score.
  */
-import { optionalRules } from "../../../course/required.ts"
-import { isWrittenByStudents, readSkeletons } from "../../../course/skeletons.ts"
-import { readSpec } from "../../../course/spec.ts"
-import { stages } from "../../../course/stages.ts"
-import { filesIn, hashFiles, readFiles } from "../../../lib/files.ts"
+import { isFile, join } from "#host/files"
+import { stages, type Stage } from "../../../course/stages.ts"
+import { hashFiles } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
+import { memoize } from "../../../lib/memoize.ts"
 import { root } from "../../../lib/root.ts"
-import { commandFilesIn } from "../../command-files.ts"
+import { inputsOfSuite, inputsOfSupport } from "./suite-inputs.ts"
 
-/** The parts of the workshop that run the suites. */
-const runnerFolders = ["teach/grade/run", "course", "languages", "lib", "raft", "test-runner"]
+/** A folder of `tests/`: a project's suite, or the shared helpers, whose own digest matters only to private tests. */
+export type SuiteFolder = Stage | "support"
 
-/** Pages are left out, and so is what an editor or a file manager leaves behind. */
-const isCode = (path: string): boolean => /\/[^./][^/]*\.(tsx?|js|json|py|go|diff)$/.test(path)
+export type SuitesVersion = ReadonlyMap<SuiteFolder, string>
 
-const digestLength = 12
+const suiteFolders: readonly SuiteFolder[] = [...stages, "support"]
 
-/** The files that the version depends on. The instructor's own work in `projects/` is not among them. */
+/** Enough to notice a change, and short enough for all digests to share a line. */
+const digestLength = 8
+
+const labelOf = (folder: SuiteFolder): string => (folder === "support" ? folder : String(folder.n))
+
+const inputsOf = (folder: SuiteFolder) => (folder === "support" ? inputsOfSupport() : inputsOfSuite(folder))
+
+export const digestInClone = memoize((folder: SuiteFolder) => hashFiles(inputsOf(folder)).slice(0, digestLength))
+
+/** The files that the version depends on. */
 export function filesOfSuites(): readonly string[] {
-  const provided = filesIn("projects").filter((path) => !isWrittenByStudents(path))
-  const all = [...filesIn("tests"), ...filesIn("solutions"), ...commandFilesIn(runnerFolders), ...provided]
-  return ["package-lock.json", ...all.filter(isCode)]
+  const names = new Set(suiteFolders.flatMap((folder) => [...inputsOf(folder).keys()]))
+  return [...names].filter((name) => isFile(join(root, name)))
 }
 
-/** The version of the suites in this clone. */
-export function suitesInClone(): string {
-  const skeletons = Object.entries(readSkeletons()).filter(([path]) => isCode(path))
-  const optional = stages.map((stage) => [stage.name, [...optionalRules(readSpec(stage))].join()] as const)
-
-  return hashFiles([...readFiles(filesOfSuites()), ...skeletons, ...optional]).slice(0, digestLength)
+/** The folders whose helpers or reference solution a private test names, as in `#tests/support/inputs.ts`. */
+export function suiteFoldersNamedIn(code: string): readonly SuiteFolder[] {
+  return suiteFolders.filter((folder) => code.includes(folder === "support" ? "tests/support/" : `/${folder.name}`))
 }
 
 /** The value of `suites` for this clone. The commit is only there to tell people what to check out. */
 export function formatSuitesSetting(): string {
+  const digests = suiteFolders.map((folder) => `${labelOf(folder)}=${digestInClone(folder)}`).join()
   const commit = tryGit(root, ["rev-parse", "--short", "HEAD"])
-  return commit === undefined ? suitesInClone() : `${suitesInClone()} from commit ${commit}`
+  return commit === undefined ? digests : `${digests} from commit ${commit}`
 }
 
-/** Returns `undefined` if the setting is not in the form that `formatSuitesSetting` writes. */
-export function parseSuitesSetting(setting = ""): { readonly digest: string; readonly commit?: string } | undefined {
-  const [, digest, commit] = /^([0-9a-f]{12})(?: from commit ([0-9a-f]+))?$/.exec(setting) ?? []
-  if (digest === undefined) return undefined
-  return commit === undefined ? { digest } : { digest, commit }
+interface SuitesSetting {
+  readonly version: SuitesVersion
+  readonly commit: string | undefined
+}
+
+/** Returns `undefined` if the setting is not in a form that `formatSuitesSetting` writes, or once wrote. */
+export function parseSuitesSetting(setting = ""): SuitesSetting | undefined {
+  const [, digests = "", commit] = /^(\S+)(?: from commit ([0-9a-f]+))?$/.exec(setting) ?? []
+
+  // Release 6.0.0 had one digest for everything.
+  const isSingleDigest = /^[0-9a-f]{12}$/.test(digests)
+  if (isSingleDigest) return { version: new Map(suiteFolders.map((folder) => [folder, digests])), commit }
+
+  const pattern = suiteFolders.map((folder) => `${labelOf(folder)}=([0-9a-f]{${digestLength}})`).join()
+  const found = new RegExp(`^${pattern}$`).exec(digests)?.slice(1)
+  return found && { version: new Map(suiteFolders.map((folder, i) => [folder, found[i] ?? ""])), commit }
 }
