@@ -3,6 +3,7 @@ import { join } from "node:path"
 import { writeAtomically } from "#host/files"
 import { notWritableCodes, diskFullCodes, hasCode, workshopVersion } from "../lib/files.ts"
 import { Command, CommanderError, Help } from "commander"
+import { isAvailable } from "../course/sealed/kit-commands.ts"
 import { isUnwritten } from "../course/unwritten.ts"
 import { stateFolder } from "../lib/root.ts"
 import { print } from "../lib/text/output.ts"
@@ -22,6 +23,10 @@ export interface Edition {
   /** Finds the files of the editor, which is served together with the book, the lab and the game. */
   readonly findInEditor?: FindFile
 }
+
+/** Whether the main help lists a command. One that a kit cannot run stays defined, so that it can say why. */
+const isListed = (command: Command): boolean =>
+  command.name() !== "help" && isAvailable(`npx workshop ${command.name()}`)
 
 /** Defines all commands and their options. */
 export function createProgram({ addTeachCommands, findInEditor }: Edition, effort = fullEffort): Command {
@@ -44,6 +49,10 @@ export function createProgram({ addTeachCommands, findInEditor }: Edition, effor
   addTeachCommands(program.commandsGroup("Teach"))
   addExamples(program)
 
+  for (const option of program.commands.flatMap((command) => command.options)) {
+    if (!isAvailable(option.flags)) option.hideHelp()
+  }
+
   program.hook("preAction", refuseRepeatedOptions)
   for (const command of program.commands) command.setOptionValue("findInEditor", findInEditor)
 
@@ -54,7 +63,7 @@ export function createProgram({ addTeachCommands, findInEditor }: Edition, effor
     .configureHelp({
       minWidthToWrap: 20,
       visibleOptions: () => [],
-      visibleCommands: (parent) => new Help().visibleCommands(parent).filter((command) => command.name() !== "help"),
+      visibleCommands: (parent) => new Help().visibleCommands(parent).filter(isListed),
       subcommandTerm: (command) => command.name(),
     })
     .addHelpText("after", "\nEach command has its own --help. Exit code: 0 success, 1 failure, 2 wrong usage.")

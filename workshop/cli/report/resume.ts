@@ -2,6 +2,7 @@
 import { basename } from "#host/files"
 import { ownServer } from "../../course/exercises.ts"
 import { workingFolderOf } from "../../course/project-files.ts"
+import { stagesOnRoute } from "../../course/routes.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -33,7 +34,7 @@ export function formatHowToResume(stage: Stage, point: StoppingPoint): string {
   } else if (point.kind === "open" && point.step && isDiscovered(point.step)) {
     lines.push(`Next: the experiment at ${whereExperimentIs(point.step)}`, `      and then ${command}`)
   } else if (kit?.suites === false) {
-    lines.push("Next: go on with the lesson.")
+    lines.push(...formatNextWithoutSuites(stage))
   } else {
     lines.push(`Next: ${command} ${dim("shows your progress")}`)
   }
@@ -41,6 +42,15 @@ export function formatHowToResume(stage: Stage, point: StoppingPoint): string {
   const nextStage = point.group === ownServer.group ? stageAfter(stage) : undefined
   if (nextStage) lines.push(formatHowToSkip(nextStage))
   return lines.join("\n")
+}
+
+/** Without suites, no project is ever known to be done, so the student decides when to go on. */
+function formatNextWithoutSuites(stage: Stage): readonly string[] {
+  const route = stagesOnRoute()
+  const next = route[route.indexOf(stage) + 1]
+
+  const goOn = "Next: go on with the lesson."
+  return next ? [goOn, `      When you have finished it: ${cyan(`npx workshop start ${next.n}`)}`] : [goOn]
 }
 
 function describePoint(stage: Stage, { kind, step, file = `${workingFolderOf(stage)}/` }: StoppingPoint): string {

@@ -69,5 +69,9 @@ export function requireReference(needed: readonly Stage[]): void {
 }
 
 export function requireSuites(): void {
-  if (kit?.suites === false) throw new UsageError("this kit has no suites: your instructor runs them on your work")
+  if (kit?.suites === false) {
+    throw new UsageError(
+      "this kit has no suites: your instructor runs them on your work. To run your own tests: npm test",
+    )
+  }
 }

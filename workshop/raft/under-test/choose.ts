@@ -9,6 +9,7 @@ import { type CodeSource, referenceSource } from "../../test-runner/compile/code
 import type { CodeOwner } from "../../course/whose.ts"
 import { skippedProjects } from "../../course/routes.ts"
 import { formatProjects, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
+import { isAvailable } from "../../course/sealed/kit-commands.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { describeUnwritten, type Fallback } from "../../test-runner/compile/fallbacks.ts"
@@ -242,6 +243,7 @@ export function chooseTools(
 }
 
 function describeWhyNotYours(tools: Stage): string {
+  if (!isAvailable("npx workshop test")) return " (yours with --tools mine)"
   if (isStarted(tools)) return " (yours once it passes the required tests, or with --tools mine)"
   return skippedProjects().includes(tools) ? "" : " (until you write it)"
 }

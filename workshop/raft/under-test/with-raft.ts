@@ -13,6 +13,7 @@ import { describeUnwritten, formatReplacedWork } from "../../test-runner/compile
 import { requireOwnCode } from "../../test-runner/progress/own-code.ts"
 import { UnfinishedWork } from "../../test-runner/progress/progress.ts"
 import { fallbacksFor } from "../loader/loader.ts"
+import { isAvailable } from "../../course/sealed/kit-commands.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 
 /** Options that select a Raft and the tools that examine it. */
@@ -71,8 +72,9 @@ export async function withRaft<T, Tools extends object>(
 /** If an error comes from a function that is not written yet, says how to use the reference instead. */
 export function withAdvice(error: unknown, { on }: Pick<RaftOptions, "on">): unknown {
   if (!isUnwritten(error)) return error
+  if (!isAvailable("--subject reference")) return new UnfinishedWork(error.message)
   if (on === "mine") return new UsageError(`${error.message}. To use the reference solution, omit --on mine`)
 
-  // The function has not fallen back to the reference, so it is in another language, or a kit lacks the reference.
+  // The function has not fallen back to the reference, so it is in another language.
   return new UnfinishedWork(`${error.message}. To use the reference solution, use --subject reference`)
 }

@@ -4,6 +4,7 @@ import { isComplete, splitRequired } from "../../course/required.ts"
 import { modifiedAt } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
 import { projectsLeftOut, skippedProjects, stagesOnRoute } from "../../course/routes.ts"
+import { hasReference } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
 import { changedFiles } from "../../course/skeletons.ts"
 import { parseStage, stages, type Stage, formatProjects } from "../../course/stages.ts"
@@ -66,7 +67,9 @@ export class NothingWritten extends UnfinishedWork {
 function describeNothingWritten(unwritten: readonly Stage[], option: string): string {
   const skipped = skippedProjects()
   const toWrite = unwritten.filter((stage) => !skipped.includes(stage))
-  const consequence = `so the reference solution would run instead. To run that, use ${option} reference`
+  const consequence = unwritten.every(hasReference)
+    ? `so the reference solution would run instead. To run that, use ${option} reference`
+    : "so there is nothing to run"
 
   const [first] = toWrite
   if (!first) return `you have skipped ${formatProjects(unwritten)}, ${consequence}`

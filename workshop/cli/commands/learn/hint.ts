@@ -4,6 +4,7 @@ import { namedStage } from "../../../test-runner/progress/progress.ts"
 import { formatLocation } from "../../../lib/location.ts"
 import { hintsFor } from "../../../course/page-order.ts"
 import { groupOf } from "../../../course/required.ts"
+import { isAvailable } from "../../../course/sealed/kit-commands.ts"
 import { hintsPath, readSpec } from "../../../course/spec.ts"
 import { type Stage, titleOf } from "../../../course/stages.ts"
 import { bold, dim, wrap } from "../../../lib/text/style.ts"
@@ -74,8 +75,7 @@ function describeNoHint(stage: Stage, { id, rules }: FailingTest): string {
   const numbers = cited.map(({ number }) => String(number))
   const names = formatNumbered("rule", numbers)
   const { path, line } = cited[0]
-  return wrap(
-    `There is no hint for ${id}. It checks ${names}, at ${formatLocation({ file: path, line })}. Work through its scenario on paper, with the rule beside you: npx workshop test ${id}`,
-    0,
-  )
+  const command = `npx workshop test ${id}`
+  const advice = isAvailable(command) ? ` Work through its scenario on paper, with the rule beside you: ${command}` : ""
+  return wrap(`There is no hint for ${id}. It checks ${names}, at ${formatLocation({ file: path, line })}.${advice}`, 0)
 }

@@ -3,6 +3,7 @@
  */
 import { isComplete, splitRequired, formatProgress } from "../../../course/required.ts"
 import { chosenRoute, skippedProjects, stagesOnRoute } from "../../../course/routes.ts"
+import { isAvailable } from "../../../course/sealed/kit-commands.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { savedResult } from "../../../test-runner/progress/saved-results.ts"
 import {
@@ -133,14 +134,17 @@ function formatSuggestions(): readonly string[] {
   suggest("Read it in your browser:", cyan("npx workshop book"))
   if (isNew) suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
   if (isNew && isRaftFirst) suggest("Prefer the whole course?", cyan("npx workshop start --route whole"))
-  if (!isRaftFirst && !hasBegunRaft) suggest("Want to build Raft first?", cyan("npx workshop start --route raft-first"))
+
+  const toRaftFirst = "npx workshop start --route raft-first"
+  const canChangeRoute = !isRaftFirst && !hasBegunRaft && isAvailable(toRaftFirst)
+  if (canChangeRoute) suggest("Want to build Raft first?", cyan(toRaftFirst))
   return lines
 }
 
 function formatState(stage: Stage, started: boolean): string {
   const result = savedResult(stage)
   if (!started && (!result || result.stale)) return ""
-  if (!result) return yellow("started, not tested yet")
+  if (!result) return isAvailable("npx workshop test") ? yellow("started, not tested yet") : "started"
 
   const on = result.on !== "mine" ? dim(", built on the reference") : ""
   const progress = splitRequired(readSpec(stage), result.tests)

@@ -1,7 +1,7 @@
 /** The command `workshop solution`, which says where a reference solution is, after asking for confirmation. */
 import { typeScriptFilesIn } from "../../../lib/files.ts"
 import { languageOf } from "../../../course/project-files.ts"
-import { kit } from "../../../course/sealed/kit-info.ts"
+import { hasReference, kit } from "../../../course/sealed/kit-info.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { confirm, type Consent } from "../../../lib/text/ask.ts"
@@ -42,7 +42,8 @@ export function requireReleased(stage: Stage): void {
   if (!kit || kit.released.includes(stage.n)) return
 
   const n = String(stage.n)
-  const alternatives = `A hint may be enough: npx workshop hint ${n}. Later projects can build on it: --on reference`
+  const buildOnIt = hasReference(stage) ? ". Later projects can build on it: --on reference" : ""
+  const alternatives = `A hint may be enough: npx workshop hint ${n}${buildOnIt}`
   throw new UsageError(
     `the reference solution to project ${n} is not released yet (npx workshop update gets new releases). ${alternatives}`,
   )

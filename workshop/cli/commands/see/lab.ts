@@ -4,7 +4,7 @@
  */
 import { makeTempFolder } from "#host/temp-folders"
 import type { After } from "../../../lib/clean-up.ts"
-import { kit } from "../../../course/sealed/kit-info.ts"
+import { kit, requireSuites } from "../../../course/sealed/kit-info.ts"
 import { parseStage, trafficLightStage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { bundleServer } from "../../../test-runner/bundle/bundle.ts"
@@ -52,7 +52,10 @@ interface ServedPage {
 async function serve(after: After, name: string | undefined, options: LabOptions): Promise<ServedPage> {
   const { bug, subject, servers: count } = options
   if (name !== undefined && isTestId(name)) return await serveTest(after, name, options)
-  if (options.seed !== undefined) throw new UsageError("--seed needs a test, as in: npx workshop lab 6e.13 --seed 3000")
+  if (options.seed !== undefined) {
+    requireSuites()
+    throw new UsageError("--seed needs a test, as in: npx workshop lab 6e.13 --seed 3000")
+  }
 
   refuseOtherSubject(options)
 

@@ -1,0 +1,42 @@
+/** Says which commands a kit cannot run, so that no page, help or message advises one of them. */
+import {
+  consensusStage,
+  kvServerStage,
+  planningStage,
+  replicationStage,
+  stages,
+  stagesOfWholeRaft,
+  testingStage,
+  type Stage,
+} from "../stages.ts"
+import { hasReference, kit } from "./kit-info.ts"
+
+/** On the route "Raft first", project 7 cannot run without the reference solutions of these projects. */
+export const referencesForRaftFirst: readonly Stage[] = [planningStage, replicationStage, consensusStage]
+
+/**
+ * Whether a command needs a suite, or the planted bugs that belong to the suites.
+ * @param commandLine  as a student types it, such as `npx workshop test 4`, or only an option
+ */
+export function needsSuites(commandLine: string): boolean {
+  const alwaysNeedsThem = /^npx workshop (test|blame|hunt|play|exam)\b/.test(commandLine)
+  const drawsTest = /^npx workshop lab \d+[a-z]\.\d/.test(commandLine)
+  return alwaysNeedsThem || drawsTest || commandLine.split(" ").includes("--bug")
+}
+
+/** The reference solutions that a command may need, however much the student has written. */
+function referencesFor(commandLine: string): readonly Stage[] {
+  if (commandLine.startsWith("npx workshop cli")) return [kvServerStage]
+  if (commandLine.includes("--route raft-first")) return referencesForRaftFirst
+  if (/--(subject|on) reference/.test(commandLine)) return stages
+
+  // The reference fuzzer is sealed with the suites. A kit without them builds it from the solutions.
+  const buildsFuzzer = kit?.suites === false && /^npx workshop (search|exhaust|simulate)\b/.test(commandLine)
+  return buildsFuzzer ? [...stagesOfWholeRaft, testingStage] : []
+}
+
+/** Whether this copy of the course has all that a command may need. The full repository always does. */
+export function isAvailable(commandLine: string): boolean {
+  if (kit?.suites === false && needsSuites(commandLine)) return false
+  return referencesFor(commandLine).every(hasReference)
+}
