@@ -24,7 +24,8 @@ interface KitOptions {
   readonly ignoreChanges?: boolean
 }
 
-const buildSiteCommand = 'npm run docs "--" --for students'
+const formatSiteCommand = (hasSuites: boolean): string =>
+  `npm run docs "--" --for students${hasSuites ? "" : " --without tests"}`
 
 export async function kit(folder: string, options: KitOptions): Promise<void> {
   const work = chooseWork(folder, options)
@@ -48,9 +49,10 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
     if (update) throw new UsageError(`--update: ${folder} is not a kit: it has no ${kitFile}`)
     requireEmptyFolder(out)
     return async () => {
-      if (site !== undefined) await buildSite(resolve(site))
+      const suites = !omitted.includes("tests")
+      if (site !== undefined) await buildSite(resolve(site), suites)
       await make(out, {
-        suites: !omitted.includes("tests"),
+        suites,
         references: !omitted.includes("solutions"),
         released,
         repositoryUrl: address,
@@ -59,7 +61,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
   }
 
   if (site !== undefined) {
-    throw new UsageError(`${folder} is already a kit. To build its website, run: ${buildSiteCommand}`)
+    throw new UsageError(`${folder} is already a kit. To build its website, run: ${formatSiteCommand(existing.suites)}`)
   }
   if (without !== undefined) throw new UsageError(`${folder} is already a kit: --without needs a new folder`)
 
@@ -98,7 +100,7 @@ async function bringUpToDate(out: string, contents: KitContents): Promise<void> 
 
   const changesSite = [...changes.keys()].some((path) => /^(docs|projects)\//.test(path))
   if (changesSite) {
-    print(`If you host the website, build it again: ${cyan(buildSiteCommand)}`)
+    print(`If you host the website, build it again: ${cyan(formatSiteCommand(contents.suites))}`)
   }
   printKept(kept, commit)
   if (kept.length > 0) print(`Run these commands in ${out}`)
@@ -139,9 +141,9 @@ async function make(out: string, contents: KitContents): Promise<void> {
 }
 
 /** Builds a website with the student documentation. It can be served from any address. */
-async function buildSite(out: string): Promise<void> {
+async function buildSite(out: string, hasSuites: boolean): Promise<void> {
   requireEmptyFolder(out)
-  writeFiles(out, await siteFiles({ forStudents: true }))
+  writeFiles(out, await siteFiles({ forStudents: true, hasSuites }))
   print(`${icon.pass} ${bold(out)} ${dim("(works with any web server)")}`)
 }
 

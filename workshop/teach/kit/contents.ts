@@ -4,7 +4,7 @@ import { join, posix } from "node:path"
 import * as z from "zod"
 import { editorGuide } from "../../pages/book/pages.ts"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
-import { readSkeletons } from "../../course/skeletons.ts"
+import { adaptedRecord, readSkeletons, recordPath } from "../../course/skeletons.ts"
 import { referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson } from "../../lib/text/style.ts"
@@ -15,6 +15,7 @@ import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
 import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
 import { commandFilesIn } from "../command-files.ts"
+import { withoutSuites } from "./without-suites.ts"
 
 /**
  * Which parts a kit has in sealed form. A sealed file is minified and compressed, so that the workshop can run it, but
@@ -77,10 +78,16 @@ export function plainFiles(sealed: SealedParts): Files {
   const files: Files = new Map(Object.entries(readSkeletons()))
   for (const path of copiedPaths()) files.set(path, read(path))
 
+  if (!sealed.suites) {
+    for (const [path, text] of files) files.set(path, withoutSuites(path, String(text)))
+    files.set(recordPath, adaptedRecord(withoutSuites)) // `reset` restores the lessons from it
+    files.delete(".vscode/launch.json") // it only debugs the suites
+  }
+
   files.set(routeFile.path, routeFile.shipped)
   // Git must not change line endings in sealed files.
   files.set(".gitattributes", `${read(".gitattributes").trimEnd()}\nsealed/** binary linguist-generated\n`)
-  files.set("package.json", packageFor(read("package.json")))
+  files.set("package.json", packageFor(read("package.json"), sealed))
 
   const facts = ["kit", sealed.suites ? "suites" : "no suites", sealed.references ? "solutions" : "no solutions"]
   for (const path of templated) files.set(path, renderTemplate(path, facts))
@@ -180,7 +187,7 @@ function onlyKept(versions: Readonly<Record<string, string>>): Record<string, st
 }
 
 /** The kit's `package.json`: fewer packages and different scripts. */
-function packageFor(text: string): string {
+function packageFor(text: string, { suites }: SealedParts): string {
   const { dependencies, devDependencies, ...rest } = packageJson.parse(JSON.parse(text))
   const forKit = {
     ...rest,
@@ -188,7 +195,7 @@ function packageFor(text: string): string {
     scripts: {
       preinstall: "node workshop/bin/preinstall.js",
       start: "node workshop/bin/workshop.js",
-      test: "node workshop/bin/workshop.js test",
+      test: suites ? "node workshop/bin/workshop.js test" : "vitest run",
       typecheck: "node node_modules/typescript-7/bin/tsc -p projects",
       lint: "eslint projects",
       format: "prettier --write projects",

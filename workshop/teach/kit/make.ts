@@ -90,8 +90,8 @@ async function writeNewKit(out: string, contents: KitContents): Promise<Files> {
 /** Returns all files of a kit, including `kit.json`. Its keys are explained in `course/sealed/kit-info.ts`. */
 async function composeKit({ suites, references, released, repositoryUrl }: KitContents): Promise<Files> {
   const files: Files = new Map([
-    ...plainFiles({ suites, references }),
     ...commandFiles(),
+    ...plainFiles({ suites, references }), // these may replace the command's record of the skeletons
     ...(suites ? await sealSuites() : []),
     ...(references ? await sealReferences() : []),
     ...released.flatMap((stage) => [...referenceFiles(stage)]),

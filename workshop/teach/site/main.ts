@@ -21,13 +21,19 @@ function pagesAddress(): string | undefined {
   return owner === undefined || name === undefined ? undefined : `https://${owner}.github.io/${name}/`
 }
 
-async function writeSite(options: { readonly for?: string; readonly address?: string }): Promise<void> {
+interface Options {
+  readonly for?: string
+  readonly without?: string
+  readonly address?: string
+}
+
+async function writeSite(options: Options): Promise<void> {
   const forStudents = options.for === "students"
   const leftOut = forStudents ? requireRecorded(true) : undefined
   if (leftOut !== undefined) print(leftOut)
 
   const address = options.address ?? (forStudents ? undefined : pagesAddress())
-  const files = await siteFiles({ forStudents, address })
+  const files = await siteFiles({ forStudents, hasSuites: options.without !== "tests", address })
 
   const folder = join(stateFolder, forStudents ? "site-for-students" : "site")
   rmSync(folder, { recursive: true, force: true })
@@ -37,6 +43,9 @@ async function writeSite(options: { readonly for?: string; readonly address?: st
 
 const command = new Command("npm run docs")
   .addOption(new Option("--for <audience>", "use only the documents of a kit").choices(["students"]))
+  .addOption(
+    new Option("--without <part>", "match a kit without suites").choices(["tests"]).implies({ for: "students" }),
+  )
   .option("--address <url>", "where the site will be, for the previews of links", parseAddress)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .action(writeSite)

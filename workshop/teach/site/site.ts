@@ -16,12 +16,17 @@ import { previewFiles, withPreview } from "./preview.ts"
 interface SiteOptions {
   /** Whether to use only a kit's documents, which have no solutions and no pages for instructors. */
   readonly forStudents: boolean
+  /** Whether the students' kit has the suites, so that the pages may advise running them. Default: it does. */
+  readonly hasSuites?: boolean
   /** The site's URL, ending in `/`. */
   readonly address?: string | undefined
 }
 
-export async function siteFiles({ forStudents, address }: SiteOptions): Promise<Files> {
-  const book = await withElapsedTime("building the book", forStudents ? buildBook(studentSources()) : currentBook())
+export async function siteFiles({ forStudents, hasSuites = true, address }: SiteOptions): Promise<Files> {
+  const book = await withElapsedTime(
+    "building the book",
+    forStudents ? buildBook(studentSources(hasSuites)) : currentBook(),
+  )
   for (const [path, complaint] of book.unrendered) throw new UsageError(`${path} cannot be rendered:\n${complaint}`)
 
   // The editor contains the suites of projects 3 to 7, which an instructor may have withheld.
@@ -47,9 +52,9 @@ async function currentBook(): Promise<Book> {
   return savedBook(sources) ?? (await buildAndSaveBook(sources))
 }
 
-function studentSources(): Files {
+function studentSources(suites: boolean): Files {
   const kit = makeTempFolder("documents")
-  writeFiles(kit, plainFiles({ suites: true, references: true }))
+  writeFiles(kit, plainFiles({ suites, references: true }))
   return bookSources(kit)
 }
 
