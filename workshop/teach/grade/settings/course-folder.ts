@@ -136,10 +136,10 @@ function formatDefaultSettings(): string {
     .replace("PROJECTS", projects.join("\n"))
 }
 
-/** The default settings with this clone's suites, for a run that has no course folder. */
+/** The default settings, for a run without a course folder. It stores no result, and so needs no version. */
 export function defaultCourse(): Course {
   const settings = parseSettings(courseFiles.settings, "timeZone: UTC")
-  return { folder: "", settings, suites: suitesInClone(), privateTests: nothingPrivate }
+  return { folder: "", settings, suites: new Map(), privateTests: nothingPrivate }
 }
 
 const gitAttributes = `# A fact's name has its checksum, so git must not change line endings.
