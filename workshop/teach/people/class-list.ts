@@ -65,7 +65,7 @@ function hasHeading(text: string): boolean {
 }
 
 const howToNameColumns =
-  'Name the columns in the file\'s first line: "name" (or "first name" and "last name"), and if it has them, "id", "email" and "login". Other columns may have any heading. From Moodle or Canvas, download the file in English instead'
+  'Add a first line that names the columns, or change its headings: "name" (or "first name" and "last name"), and if it has them, "id", "email" and "login". Other columns may have any heading. From Moodle or Canvas, download the file in English instead'
 
 /**
  * Knowing one heading is not enough. Moodle's German worksheet has "ID", for example, and would give a class whose

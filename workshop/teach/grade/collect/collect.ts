@@ -130,7 +130,7 @@ function submissionId(stage: Stage, files: ProjectFiles): string {
   return hashFiles([["project", stage.name], ...files]).slice(0, 16)
 }
 
-/** It ignores the rest of the upload, so that the instructor is not asked again each time that the student edits that. */
+/** It ignores the rest of the upload, so that an edit there does not raise the same question again. */
 function unreadableId(stage: Stage, all: readonly Unreadable[]): string {
   const contents = all.map(({ reason, evidence }) => [reason, evidence] as const)
   return hashFiles([["unreadable", stage.name], ...contents]).slice(0, 16)

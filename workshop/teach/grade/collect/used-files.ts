@@ -17,6 +17,7 @@ export const indexOf = ({ name }: Stage): string => `projects/${name}/index.ts`
 
 export const isIn = (path: string, { name }: Stage): boolean => path.startsWith(`projects/${name}/`)
 
+/** Of the files that are used, it returns all but those of earlier projects, which are those projects' matter. */
 export function usageOf(stage: Stage, files: ProjectFiles): Usage {
   // As in the test runner, the case of an import does not matter.
   const spellings = new Map([...files.keys()].map((path) => [foldCase(path), path]))
@@ -25,15 +26,16 @@ export function usageOf(stage: Stage, files: ProjectFiles): Usage {
   const used = new Set(skeletonFilesOf(stage).flatMap(({ path }) => find(path) ?? []))
   const missing = new Set(files.has(indexOf(stage)) ? [] : [indexOf(stage)])
 
-  // The loop also visits the files that it adds. What is wrong inside an earlier project is that project's matter.
+  const isOfEarlierProject = (path: string): boolean => stages.slice(0, stage.n - 1).some((each) => isIn(path, each))
+
+  // The loop also visits the files that it adds.
   for (const importer of used) {
-    const isOfEarlierProject = stages.slice(0, stage.n - 1).some((earlier) => isIn(importer, earlier))
-    if (isOfEarlierProject || isGiven(importer)) continue
+    if (isGiven(importer)) continue
 
     for (const imported of importsIn(importer, String(files.get(importer)))) {
       const [found] = possibleFilesFor(imported.path).flatMap((path) => find(path) ?? [])
-      if (found !== undefined) used.add(found)
-      else if (!isSupplied(imported, stage)) missing.add(imported.path)
+      if (found !== undefined && !isOfEarlierProject(found)) used.add(found)
+      if (found === undefined && !isSupplied(imported, stage)) missing.add(imported.path)
     }
   }
 

@@ -4,9 +4,9 @@
  * means the code of that project, and this file finds the same code under another id.
  */
 import { isForwarder, isGiven } from "../../../course/project-files.ts"
-import { stages, type Stage } from "../../../course/stages.ts"
+import type { Stage } from "../../../course/stages.ts"
 import { isSameText, skeletonFilesOf } from "../collect/recognize.ts"
-import { isIn, usageOf } from "../collect/used-files.ts"
+import { usageOf } from "../collect/used-files.ts"
 import type { Facts, ProjectFiles } from "../facts/facts.ts"
 
 export function haveSameCode({ filesOf }: Facts, stage: Stage, a: string, b: string): boolean {
@@ -24,9 +24,8 @@ export function haveSameCode({ filesOf }: Facts, stage: Stage, a: string, b: str
 function codeIn(files: ProjectFiles, stage: Stage): string {
   const texts = [...usageOf(stage, files).used].flatMap(([path, bytes]) => {
     const text = String(bytes)
-    const isOfOtherProject = stages.some((other) => other.n !== stage.n && isIn(path, other))
     const isUnchanged = skeletonFilesOf(stage).some((file) => isSameText(file.text, text))
-    const isOwn = !isGiven(path) && !isOfOtherProject && !isUnchanged && !isForwarder(text)
+    const isOwn = !isGiven(path) && !isUnchanged && !isForwarder(text)
 
     return isOwn ? text.replace(path.endsWith(".py") ? layoutInPython : layout, "") : []
   })

@@ -2,7 +2,7 @@
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
-import { collectFrom } from "./uploads.ts"
+import { listUpload } from "../../../teach/grade/collect/upload.ts"
 import { toTestRecords } from "../../../teach/grade/run/test-records.ts"
 import { parseStage, stages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
@@ -106,7 +106,7 @@ test("each line that throws is reported once, whatever the rule or the project",
 test("feedback has none of the instructor's paths", () => {
   const failure = wrong(`open ${root}/.workshop/trees/subject-1a-2/projects/a.ts`)
   const [, tests] = resultOf(4, { id: "4a.1", rule: 1, failure })
-  const remarks = [collectFrom(join(root, "nobody")).unreadable ?? ""]
+  const remarks = listUpload(join(root, "nobody")).unreadable.map(({ reason }) => reason)
 
   const { gradebook, row } = gradeTests({ 4: tests }, "", { remarks })
   const feedback = formatFeedback(gradebook, row)

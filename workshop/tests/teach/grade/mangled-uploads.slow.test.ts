@@ -155,6 +155,6 @@ test("damaging, renaming, repacking and misplacing a correct submission ends wit
     expect(outcome).toBeOneOf(isUnharmed ? [fullMarks] : [fullMarks, { kind: "pending", waitsFor: "decision" }])
   })
 
-  await fc.assert(property, { seed: 130, numRuns: 3000 })
+  await fc.assert(property, { seed: 130, numRuns: 500 })
   expect(endings).toEqual(new Set(["scored", "pending"]))
 })

@@ -94,7 +94,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
   })
 
   test("Python that is not trusted is pending: in the terminal, the scores and the exit code, and in the next run", async () => {
-    const source = makeFolder({ "ann/projects/04-the-log/notes.ts": "" })
+    const source = makeFolder({ "ann/projects/03-planning/index.ts": "" })
     writeFiles(join(source, "bo"), referenceSubmission("python"))
     const course = new CourseFolder()
     const advice = /under "trusted".* - [0-9a-f]{16} # bo, project 4/

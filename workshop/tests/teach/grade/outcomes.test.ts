@@ -114,7 +114,7 @@ test.each([
   "Name;E-Mail-Adresse\nAda Quill;ada@x",
   "Vorname,Nachname\nAda,Quill",
 ])("the roster %j is refused, with a way to name its columns", (roster) => {
-  expect(() => gradebookOf({ roster })).toThrow("Name the columns in the file's first line")
+  expect(() => gradebookOf({ roster })).toThrow("change its headings")
 })
 
 test("a column that we do not need may have any heading", () => {

@@ -83,7 +83,8 @@ test.skipIf(process.platform === "win32")(
 function scoreWith(project: number, rule: number, ids: readonly string[], passing: readonly string[]) {
   const tests = ids.map((id) => ({ id, title: "", rules: [rule], points: 1, passed: passing.includes(id) }))
   const records = withWhatCounts(parseStage(String(project)), tests)
-  return gradeTests({ [project]: records }, `projects: { ${project}: { points: ${ids.length} } }`).row.total
+  return gradeTests({ [project]: records }, `projects: { ${project}: { points: ${ids.length} } }`).row.total.outcome
+    .score
 }
 
 test("tests that a do-nothing project passes earn no points on their own", () => {
@@ -112,15 +113,15 @@ function rowWith(isRight: (rule: number) => boolean) {
 }
 
 test("the required tests earn the full score, and optional ones earn a bonus", () => {
-  expect(rowWith(() => true).total).toBe(6)
-  expect(rowWith(isRequired).total).toBe(5)
-  expect(rowWith((rule) => !isRequired(rule)).total).toBe(1)
-  expect(rowWith(() => false).total).toBe(0)
+  expect(rowWith(() => true).total.outcome.score).toBe(6)
+  expect(rowWith(isRequired).total.outcome.score).toBe(5)
+  expect(rowWith((rule) => !isRequired(rule)).total.outcome.score).toBe(1)
+  expect(rowWith(() => false).total.outcome.score).toBe(0)
 })
 
 test("a bonus does not make a project done while a required test fails", () => {
   const row = rowWith((rule) => rule !== rules.find(isRequired))
 
-  expect(row.total).toBeGreaterThan(5)
+  expect(row.total.outcome.score).toBeGreaterThan(5)
   expect(row.projects.map(stateOf)).toEqual(["unfinished"])
 })

@@ -64,7 +64,7 @@ test("a Raft with four well-known unsafe bugs gets half of the points, and is to
 
   const { gradebook, row } = gradeTests(byProject)
 
-  expect([row.total, gradebook.totalPoints]).toEqual([20, 40])
+  expect([row.total.outcome.score, gradebook.totalPoints]).toEqual([20, 40])
   expect(row.projects.map(stateOf)).toEqual(["unsafe", "unsafe", "unsafe", "unsafe"])
   expect(formatFeedback(gradebook, row)).toMatch(/## Project 6[^]*at most 50%[^]*Test 6i.4 \(rule 9\).*Figure 8/)
 })
@@ -115,7 +115,7 @@ test("the score cap can be changed or turned off, and lateness is deducted after
 
   function scoreWithCap(percent: number, time: number | null = null) {
     const settings = `unsafeCapPercent: ${percent}\nprojects: { 4: { due: 2026-12-03T18:00:00Z } }`
-    return gradeTests({ 4: tests }, settings, { time }).row.total
+    return gradeTests({ 4: tests }, settings, { time }).row.total.outcome.score
   }
 
   expect(scoreWithCap(0)).toBe(0)
@@ -137,7 +137,7 @@ test("code that is not written, or only throws, has the same score cap but is no
   }
 
   for (const kind of ["not-written", "load"] as const) {
-    expect(await feedbackWith(() => failing(kind))).not.toContain("safe")
+    expect(await feedbackWith(() => failing(kind))).not.toContain("at most")
   }
 })
 
