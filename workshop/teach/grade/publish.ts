@@ -4,7 +4,7 @@ import { join } from "node:path"
 import type { FactStore } from "./facts/fact-store.ts"
 import type { ScoreChange } from "./out/changes.ts"
 import { writeOut, type OutOptions } from "./out/write-out.ts"
-import { computeGradebook, type Gradebook } from "./score/gradebook.ts"
+import { computeGradebook, newMemberships, type Gradebook } from "./score/gradebook.ts"
 import { openCourse, readRoster, rosterPath, settingsPath } from "./settings/course-folder.ts"
 import { courseFiles } from "./settings/layout.ts"
 
@@ -35,7 +35,7 @@ export function publish(
     if (gradebook.projects.length + gradebook.exams.length > 0) {
       for (const file of [courseFiles.settings, courseFiles.roster]) store.keepVersionOf(file, Date.now())
     }
-    store.addMemberships([...gradebook.authors.aliases.unrecorded.values()], Date.now())
+    store.addMemberships(newMemberships(gradebook), Date.now())
     changes.push(...writeOut(outFolderOf(folder), gradebook, options))
 
     if (attempt === maxAttempts || stateOf(folder, store) === before) return { gradebook, changes }

@@ -73,7 +73,7 @@ const howToNameColumns =
  */
 function requireKnownColumns(file: string, heading: readonly string[], table: readonly (readonly string[])[]): void {
   const has = (pattern: RegExp): boolean => heading.some((title) => pattern.test(title))
-  const known = [...Object.values(headings), firstName, lastName, loginHeading]
+  const known = [...Object.values(headings), firstName, lastName, loginHeading, /^(SIS User|Integration) ID$/]
   const unknown = heading.filter((title) => title !== "" && !known.some((pattern) => pattern.test(title)))
 
   // Unlike a section or a status, a name or an address is different for nearly every student.

@@ -25,6 +25,7 @@ export class Roster {
   readonly #byEmail = new Index()
   readonly #byId = new Index()
   readonly #byName = new Index()
+  readonly #byLogin = new Index()
   readonly #logins = new Map<Student, readonly string[]>()
 
   constructor({ heading, rows }: ClassList) {
@@ -40,6 +41,7 @@ export class Roster {
 
       // A number is no login, or `project-4.zip` would be student 4's.
       const logins = [person.email?.split("@")[0], person.id, ...otherIds].flatMap((text) => text ?? [])
+      this.#byLogin.add(student, logins.filter(hasLetter))
       this.#logins.set(student, logins.filter(hasLetter))
       return student
     })
@@ -49,6 +51,10 @@ export class Roster {
   named(text: string): readonly Student[] {
     const byName = [...this.#byName.get(text), ...this.#byName.get(withFirstNameFirst(text))]
     return [...new Set([...this.#byId.get(text), ...this.#byEmail.get(text), ...byName])]
+  }
+
+  withLogin(text: string): readonly Student[] {
+    return this.#byLogin.get(text)
   }
 
   /**
@@ -68,7 +74,11 @@ export class Roster {
     const byId = this.#byId
       .get(author.id)
       .filter((student) => !emailsDiffer(author, student) || byName.includes(student))
-    if (byId.length > 0) return onlyOne(byId)
+
+    // `cleo_4_2027_final.zip` has the form of Canvas's names, but is not the work of student 4.
+    const mentioned = author.email === null && !hasMoodleId(author) ? this.mentionedIn(author.student) : []
+    const namesAnother = mentioned.length > 0 && !byId.some((each) => [...mentioned, ...byName].includes(each))
+    if (byId.length > 0) return namesAnother ? undefined : onlyOne(byId)
 
     const student = hasNamesake ? undefined : onlyOne(byName)
     return student && !emailsDiffer(author, student) && !idsDiffer(author, student) ? student : undefined
@@ -80,11 +90,19 @@ export class Roster {
    */
   readonly mentionedIn = memoize((name: string): readonly Student[] => {
     if (name.includes("@")) return this.students.filter(({ email }) => email !== null && hasAddress(name, email))
-    return this.students.filter((student) => this.#logins.get(student)?.some((login) => hasWords(name, login)))
+
+    // `Ben_Li` has the login of another Ben, so a student's whole name must be a candidate too.
+    const hasLogin = (student: Student) => this.#logins.get(student)?.some((login) => hasWords(name, login)) === true
+    return this.students.filter((student) => hasLogin(student) || hasFullName(name, student))
   })
 }
 
 const hasLetter = (text: string): boolean => /\p{L}/u.test(text)
+
+function hasFullName(name: string, { student }: Student): boolean {
+  const words = student.split(/[ ,]+/).filter(hasLetter)
+  return words.length > 1 && words.every((word) => hasWords(name, word))
+}
 
 function hasAddress(name: string, email: string): boolean {
   const [before = "", after] = foldCase(name).split(foldCase(email))

@@ -7,9 +7,9 @@ import { resolve, sep } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
 import { collect, type Collected } from "../../grade/collect/collect.ts"
 import { findSubmissions } from "../../grade/collect/find-submissions.ts"
-import type { IsStudent, Source } from "../../grade/collect/source.ts"
+import { formatAuthors, type IsStudent, type Source } from "../../grade/collect/source.ts"
 import { FactStore } from "../../grade/facts/fact-store.ts"
-import type { Entry } from "../../grade/facts/facts.ts"
+import { hasCodeToRun, type Entry } from "../../grade/facts/facts.ts"
 import { describeProblems } from "../../grade/out/open-questions.ts"
 import { decisionsIn, publish, readGradebook } from "../../grade/publish.ts"
 import type { Shard } from "../../grade/run/run-missing.ts"
@@ -155,10 +155,15 @@ function collectInto(folder: string, { path, projects }: Request, look: Look): v
 
 function addToCourse(folder: string, collected: readonly Collected[]): readonly AddedCollection[] {
   const store = new FactStore(folder)
+  const keyOf = (entry: Entry): string => `${entry.submission ?? ""} ${formatAuthors(entry)}`
+  const known = new Set(store.read().collections.flatMap(({ entries }) => entries.map(keyOf)))
 
   return collected.map(({ collection, submissions, uploads }) => {
     store.addUploads(uploads)
-    return { collection, added: store.addCollection(collection, submissions) }
+    store.addCollection(collection, submissions)
+
+    const added = collection.entries.filter((entry) => hasCodeToRun(entry) && !known.has(keyOf(entry)))
+    return { collection, added: added.length }
   })
 }
 
@@ -175,7 +180,7 @@ async function runAndPublish(options: GradeOptions, first: readonly Stage[]): Pr
   }
 
   const { gradebook, changes } = publish(folder, store, { problems, isLive })
-  const isComplete = printSummary(folder, gradebook, changes, problems)
+  const isComplete = printSummary(folder, gradebook, { changes, problems, collected: first })
   return isComplete || !options.run
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import type { Source } from "../../grade/collect/source.ts"
-import type { Collection } from "../../grade/facts/facts.ts"
+import { hasCodeToRun, type Collection } from "../../grade/facts/facts.ts"
 import { changesFile, type ScoreChange } from "../../grade/out/changes.ts"
 import { isForPlatform } from "../../grade/out/grades-csv.ts"
 import { notices, openQuestions, type OpenQuestion } from "../../grade/out/open-questions.ts"
@@ -12,7 +12,7 @@ import { outFolderOf } from "../../grade/publish.ts"
 import type { RunProblem } from "../../grade/run/run-missing.ts"
 import type { Gradebook } from "../../grade/score/gradebook.ts"
 import type { Settings } from "../../grade/settings/settings.ts"
-import { formatProjects, stagesOf } from "../../../course/stages.ts"
+import { formatProjects, stagesOf, type Stage } from "../../../course/stages.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, formatSome, oneLine, wrap, yellow } from "../../../lib/text/style.ts"
@@ -37,7 +37,7 @@ export function printCollected(settings: Settings, source: Source, all: readonly
   for (const { collection, added } of all) {
     const { id, project, entries } = collection
     const unreadable = entries.filter((entry) => entry.unreadable !== undefined).length
-    const found = entries.filter(({ submission }) => submission !== null).length - unreadable
+    const found = entries.filter(hasCodeToRun).length
     const more = unreadable > 0 ? `, and ${count(unreadable, "upload")} that could not be read in full` : ""
     print(
       `Collected project ${project}: ${count(found, "submission")}, ${added} new${more}. ${dim(`This is collection ${id}.`)}`,
@@ -64,6 +64,13 @@ export function printSourceWarnings({ skipped, warnings }: Source): void {
   for (const warning of warnings) warn(warning)
 }
 
+/** What one run of `grade` has done. */
+interface RunSummary {
+  readonly collected: readonly Stage[]
+  readonly changes: readonly ScoreChange[]
+  readonly problems: readonly RunProblem[]
+}
+
 /**
  * Prints a line for each project, the scores that have changed, and what is still open.
  * @returns whether nothing is open
@@ -71,11 +78,15 @@ export function printSourceWarnings({ skipped, warnings }: Source): void {
 export function printSummary(
   folder: string,
   gradebook: Gradebook,
-  changes: readonly ScoreChange[],
-  problems: readonly RunProblem[],
+  { collected, changes, problems }: RunSummary,
 ): boolean {
   if (gradebook.projects.length > 0) print(`\n${formatTable(gradebook)}`)
   else print("No project has been collected yet. To collect one, run: npx workshop grade SOURCE PROJECT")
+
+  const justCollected = gradebook.projects.filter(({ stage }) => collected.includes(stage))
+  if (justCollected.some((project) => summarize(gradebook, project).untimed > 0)) {
+    print(dim('Work that came without a time is not late, unless you set one under "times".'))
+  }
 
   printChanges(folder, changes)
 
@@ -88,6 +99,10 @@ export function printSummary(
   const tables = existsSync(out) ? readdirSync(out).filter(isForPlatform) : []
   print(`\nThe report is ${bold(join(out, "report.html"))}`)
   print(`Beside it are ${formatList(["grades.csv", ...tables, "the feedback in students/"])}`)
+  if (tables.some((name) => name.startsWith("canvas-project-"))) {
+    print("canvas.csv leaves out whoever lacks one of the scores, so import the files for single projects too.")
+  }
+
   return questions.length === 0
 }
 
@@ -133,7 +148,5 @@ function formatTable(gradebook: Gradebook): string {
   })
 
   const [heading = "", ...rows] = lines
-  const untimed = summaries.filter((summary) => summary.untimed > 0).map(({ project }) => project.stage)
-  const note = `Work on ${formatProjects(untimed)} that came without a time counts as on time, unless you set one under "times".`
-  return [dim(heading), ...rows, ...(untimed.length > 0 ? [dim(wrap(note, 0))] : [])].join("\n")
+  return [dim(heading), ...rows].join("\n")
 }

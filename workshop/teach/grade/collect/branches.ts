@@ -7,7 +7,7 @@ import { hashOf } from "../../../lib/files.ts"
 import { git, remoteRef } from "../../../lib/git.ts"
 import { stateFolder } from "../../../lib/root.ts"
 import { formatList, oneLine } from "../../../lib/text/style.ts"
-import { archiveWork, fetchInto, hasProjects, type Origin } from "./git-origin.ts"
+import { archiveWork, describeNestedRepository, fetchInto, hasProjects, type Origin } from "./git-origin.ts"
 import { describeWorkOnMain, type Branch } from "./pushed-to-main.ts"
 import type { IsStudent, Source } from "./source.ts"
 
@@ -37,7 +37,7 @@ export function findInBranches(origin: Origin, scratch: string, isStudent: IsStu
 
     const found = { authors: [{ student: name, id: null, email: null }], commit, repository: origin.address, name }
     const folder = archiveWork(mirror, commit, scratch)
-    if (folder !== undefined) return [{ ...found, folder }]
+    if (folder !== undefined) return [{ ...found, folder, incomplete: describeNestedRepository(mirror, commit) }]
     return [{ ...found, folder: join(scratch, commit), incomplete: `git cannot read commit ${commit}` }]
   })
 

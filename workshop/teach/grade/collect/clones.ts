@@ -6,7 +6,7 @@ import { tryGit } from "../../../lib/git.ts"
 import { progressLine } from "../../../lib/text/output.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
 import { hasWords } from "../../people/person.ts"
-import { archiveWork, fetchInto, hasProjects, originOf, type Origin } from "./git-origin.ts"
+import { archiveWork, describeNestedRepository, fetchInto, hasProjects, originOf, type Origin } from "./git-origin.ts"
 import { readGitFile, readSubmission } from "./read-submission.ts"
 import { formatAuthors, type FoundWork, type Source } from "./source.ts"
 
@@ -62,7 +62,8 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
       .filter(({ branch }) => !isShared || hasWords(branch, formatAuthors(found)))
       .map((work): FoundWork => ({ ...found, ...work, doubt: "other branch" }))
 
-    return [{ ...found, ...pushed, repository, doubt }, ...unpushed, ...branches]
+    const incomplete = describeNestedRepository(repositoryIn(scratch), pushed.commit)
+    return [{ ...found, ...pushed, repository, doubt, incomplete }, ...unpushed, ...branches]
   })
   line.clear()
 

@@ -5,7 +5,7 @@ import { memoize } from "../../../lib/memoize.ts"
 import { clip, oneLine } from "../../../lib/text/style.ts"
 import type { Collection, Entry, ProjectFiles } from "../facts/facts.ts"
 import { readProjects } from "./read-submission.ts"
-import type { FoundWork, Source } from "./source.ts"
+import { formatAuthors, type FoundWork, type Source } from "./source.ts"
 import { openUpload } from "./upload-contents.ts"
 import { copyOf, listUpload, type Unreadable, type UploadCopy } from "./upload.ts"
 import { isIn } from "./used-files.ts"
@@ -27,7 +27,8 @@ export function collect(
   projects: readonly Stage[],
   look: Look,
 ): readonly Collected[] {
-  const all = source.work.flatMap((found) => findingsIn(found, projects))
+  const seen = new Set<string>()
+  const all = source.work.flatMap((found) => findingsIn(found, projects, look, seen))
 
   return projects.map((stage) => {
     const findings = all.filter((finding) => finding.stage === stage)
@@ -53,7 +54,8 @@ const maxRemarks = 20
 const maxReasons = 3
 const maxReasonLength = 300
 
-function findingsIn(found: FoundWork, projects: readonly Stage[]): readonly Finding[] {
+/** @param seen  the versions that this look has found so far, with their authors. The function adds to it */
+function findingsIn(found: FoundWork, projects: readonly Stage[], look: Look, seen: Set<string>): readonly Finding[] {
   const listed = listUpload(found.folder)
   const copy = copyOf(listed)
   const contents = openUpload(listed)
@@ -61,7 +63,7 @@ function findingsIn(found: FoundWork, projects: readonly Stage[]): readonly Find
 
   return projects.map((stage) => {
     const { versions, ...notes } = versionsOf(stage, contents, (parent) => read(parent).files)
-    const unreadable = unreadableIn(found, notes.unreadable)
+    const unreadable = unreadableIn(found, notes.unreadable, look)
 
     // A repository keeps its commits, so one of those is copied only if somebody has to look at it.
     const upload = found.commit === undefined || unreadable.length > 0 ? copy : undefined
@@ -74,7 +76,14 @@ function findingsIn(found: FoundWork, projects: readonly Stage[]): readonly Find
     for (const { files: allFiles, misplaced } of versions) {
       const doubt = misplaced === undefined ? found.doubt : "misplaced file"
       const files = filesFor(stage, allFiles)
-      const id = submissionId(stage, files)
+      const key = `${submissionId(stage, files)} ${formatAuthors(found)}`
+
+      // A version that we only try has an id of its own, since the student may yet hand in the same files properly.
+      const isOnlyTried = doubt === "misplaced file" || doubt === "other branch"
+      if (isOnlyTried && seen.has(key)) continue
+      seen.add(key)
+
+      const id = submissionId(stage, files, isOnlyTried ? "tried" : "project")
       if (!submissions.has(id)) entries.push({ ...toEntry(found, id), ...common, misplaced, doubt })
       submissions.set(id, files)
     }
@@ -89,8 +98,13 @@ function findingsIn(found: FoundWork, projects: readonly Stage[]): readonly Find
   })
 }
 
-function unreadableIn({ incomplete, doubt }: FoundWork, inFiles: readonly Unreadable[]): readonly Unreadable[] {
-  if (incomplete !== undefined) return [{ reason: incomplete, evidence: "" }]
+function unreadableIn(
+  { incomplete, doubt, commit }: FoundWork,
+  inFiles: readonly Unreadable[],
+  look: Look,
+): readonly Unreadable[] {
+  // What we could not see may be different at each look, unless it belongs to a commit.
+  if (incomplete !== undefined) return [{ reason: incomplete, evidence: commit ?? String(look.time) }]
 
   // A student's other branches are often experiments, and need not be whole.
   return doubt === "other branch" ? [] : inFiles
@@ -126,8 +140,8 @@ function filesFor(stage: Stage, all: ProjectFiles): ProjectFiles {
 const isNamedIn = (code: Buffer, { name }: Stage): boolean => code.includes(`../${name}/`) || code.includes(`#${name}`)
 
 /** The id is long enough that nobody can write other code with the id of a submission that the instructor trusts. */
-function submissionId(stage: Stage, files: ProjectFiles): string {
-  return hashFiles([["project", stage.name], ...files]).slice(0, 16)
+function submissionId(stage: Stage, files: ProjectFiles, kind: "project" | "tried" = "project"): string {
+  return hashFiles([[kind, stage.name], ...files]).slice(0, 16)
 }
 
 /** It ignores the rest of the upload, so that an edit there does not raise the same question again. */

@@ -2,19 +2,11 @@
  * Finds a class's submissions in whatever the instructor has downloaded or collected, and works out whose each one is.
  */
 import { isUtf8 } from "node:buffer"
-import {
-  copyFileSync,
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  statSync,
-  symlinkSync,
-} from "node:fs"
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, utimesSync, statSync, symlinkSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
 import { makeTempFolder } from "#host/temp-folders"
 import { folder as folderOf, stages } from "../../../course/stages.ts"
+import { hasCode, writeFiles } from "../../../lib/files.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { oneLine, messageOf } from "../../../lib/text/style.ts"
 import { moodleId } from "../../people/person.ts"
@@ -23,7 +15,9 @@ import { withClonesFetched } from "./clones.ts"
 import { exportMetadata, findInExport } from "./gradescope.ts"
 import { originOf } from "./git-origin.ts"
 import { formatAuthors, type FoundWork, type IsStudent, type Source } from "./source.ts"
-import { isArchive, openArchive, unpackInto, listFolder } from "./unpack.ts"
+import { recognize } from "./recognize.ts"
+import { badPathCodes, isArchive, openArchive, startsLikeArchive, unpackInto, listFolder } from "./unpack.ts"
+import { listUpload, maxKeptBytes } from "./upload.ts"
 
 interface FindOptions {
   /** A file or a branch that has a student's name is their upload, whatever is in it. */
@@ -52,7 +46,7 @@ export function findSubmissions(path: string, options: FindOptions = {}): Source
 
 function findInPath(path: string, { isStudent = () => false, fetchClones = true }: FindOptions): Source {
   if (!statSync(path).isDirectory()) {
-    if (isArchive(path)) return findInFolder(unpacked(path), path, isStudent)
+    if (isArchive(path)) return findInFolder(withoutWrapper(unpacked(path), isStudent), path, isStudent)
     throw new UsageError(`${path}: expected a folder or an archive with the submissions, or a clone of a repository`)
   }
 
@@ -95,6 +89,19 @@ function unpacked(file: string): string {
   return folder
 }
 
+const entriesIn = (folder: string): ReturnType<typeof listFolder> =>
+  listFolder(Buffer.from(resolve(folder))).filter(([name]) => !name.startsWith(".") && name !== "__MACOSX")
+
+/** An archive of the folder `week-3` has that folder at its top, which must not be taken for a student. */
+function withoutWrapper(folder: string, isStudent: IsStudent): string {
+  const [name, ...others] = entriesIn(folder).map(([each]) => each)
+  if (name === undefined || others.length > 0 || isStudent(name) || parseName(name).id !== null) return folder
+
+  const inner = join(folder, name)
+  const isWork = isRepository(inner) || existsSync(join(inner, "index.ts"))
+  return statSync(inner).isDirectory() && !isWork && entriesIn(inner).length > 1 ? inner : folder
+}
+
 /** @param source  what the instructor named, which may be the archive that `path` was unpacked from */
 function findInFolder(path: string, source: string, isStudent: IsStudent): Source {
   const isProjectsFolder = stages.some(({ name }) => existsSync(join(path, name, "index.ts")))
@@ -104,9 +111,7 @@ function findInFolder(path: string, source: string, isStudent: IsStudent): Sourc
     )
   }
 
-  const entries = listFolder(Buffer.from(resolve(path))).filter(
-    ([name]) => !name.startsWith(".") && name !== "__MACOSX",
-  )
+  const entries = entriesIn(path)
 
   // Look for a platform's download or export only if the folder has a single entry. Among several entries, a metadata
   // file inside one of them was submitted by a student, and cannot be trusted.
@@ -125,7 +130,7 @@ const canvasName = /^(?<student>[^_@]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+
 /** The dot in an email address does not begin an extension, unless what follows is a well-known one. */
 function withoutExtension(name: string): string {
   const isAddress = /@[\w.-]+$/.test(name) && !isArchive(name) && !isCode(name)
-  return isAddress ? name : name.replace(/(\.tar)?\.\w+$/i, "")
+  return isAddress ? name : name.replace(/(\.(tar|gz|zip|ts))*\.\w+$/i, "")
 }
 
 const isCode = (name: string): boolean => /\.(ts|py|go)$/i.test(name)
@@ -136,10 +141,10 @@ const isCode = (name: string): boolean => /\.(ts|py|go)$/i.test(name)
  */
 function parseName(
   name: string,
-  { isFolder = false } = {},
+  { isFolder = false, mayBeFromCanvas = true } = {},
 ): { readonly student: string; readonly id: string | null; readonly file: string } {
   // Canvas comes first, because the end of its name is the student's choice, and could look like Moodle's.
-  const canvas = isFolder ? undefined : canvasName.exec(name)?.groups
+  const canvas = isFolder || !mayBeFromCanvas ? undefined : canvasName.exec(name)?.groups
   const moodle = canvas ? undefined : moodleName.exec(name)?.groups
   const plainName = isFolder && !isArchive(name) ? name : withoutExtension(name)
   const { student = plainName, id, file = name } = canvas ?? moodle ?? {}
@@ -174,14 +179,17 @@ function groupByStudent(entries: ReturnType<typeof listFolder>, isStudent: IsStu
   const people = new Map<string, { student: string; id: string | null; items: readonly Item[] }>()
   const skipped: string[] = []
 
+  // Among other names, one such as `project_4_2027_final.zip` has Canvas's form only by chance.
+  const mayBeFromCanvas = entries.filter(([name]) => canvasName.test(name)).length >= entries.length / 2
+
   for (const [name, rawPath] of entries) {
     const path = isUtf8(rawPath) ? String(rawPath) : linkTo(rawPath)
     const stat = existsSync(path) ? statSync(path) : undefined // follows links: the instructor made this folder
     const isFolder = stat?.isDirectory() === true
-    const { student, id, file } = parseName(name, { isFolder })
+    const { student, id, file } = parseName(name, { isFolder, mayBeFromCanvas })
 
-    const looksLikeWork = id !== null || isArchive(name) || isCode(name) || isStudent(student)
-    const isWork = isFolder || (stat?.isFile() === true && looksLikeWork && !isDownload(path))
+    const isNamedLikeWork = id !== null || isArchive(name) || isCode(name) || isStudent(student)
+    const isWork = isFolder || (stat?.isFile() === true && (isNamedLikeWork || hasWork(path)) && !isDownload(path))
     if (!isWork) {
       skipped.push(oneLine(name))
       continue
@@ -194,27 +202,50 @@ function groupByStudent(entries: ReturnType<typeof listFolder>, isStudent: IsStu
   const work = [...people.values()].map(({ student, id, items }): FoundWork => {
     const authors = [{ student: oneLine(student), id, email: null }]
     const doubt = items.some(({ name }) => isMarkedLate(name)) ? "marked late" : undefined
-    return { authors, folder: folderWith(items), doubt }
+    return { authors, ...placeOf(items), doubt }
   })
   return { work, skipped, fetched: [], warnings: [] }
 }
 
+/** The instructor's own spreadsheets and documents are zip files too. */
+const officeDocument = /\.(xlsx|docx|pptx|od[stp]|numbers|pages)$/i
+
+function hasWork(file: string): boolean {
+  if (officeDocument.test(file) || statSync(file).size > maxKeptBytes) return false
+
+  const bytes = readFileSync(file)
+  return startsLikeArchive(bytes) || recognize(file, String(bytes)) !== undefined
+}
+
 /** Brings a student's items together in a temporary folder, since the instructor's folders must not change. */
-function folderWith(items: readonly Item[]): string {
+function placeOf(items: readonly Item[]): Pick<FoundWork, "folder" | "incomplete"> {
   const [first, ...others] = items
-  if (first?.isFolder && others.length === 0) return first.path
+  if (first?.isFolder && others.length === 0) return { folder: first.path }
 
   const folder = scratchFolder()
-  for (const { name, file, path, isFolder } of items) {
-    // Canvas adds a number to resubmitted files. The whole name is the last resort, since no other item has it.
-    const names = [file.replace(/^([\w-]+)-\d+\.ts$/, "$1.ts"), file]
-    const copy = join(folder, names.find((each) => !existsSync(join(folder, each))) ?? name)
+  try {
+    for (const { name, file, path, isFolder } of items) {
+      // Canvas adds a number to resubmitted files. The whole name is the last resort, since no other item has it.
+      const names = [file.replace(/^([\w-]+)-\d+\.ts$/, "$1.ts"), file]
+      const copy = join(folder, names.find((each) => !existsSync(join(folder, each))) ?? name)
 
-    if (isFolder) cpSync(realpathSync(path), copy, { recursive: true, preserveTimestamps: true })
-    else copyFileSync(path, copy)
+      if (isFolder) copyFolder(path, copy)
+      else copyFileSync(path, copy)
+    }
+    return { folder }
+  } catch (error) {
+    if (!hasCode(error, badPathCodes)) throw error
+    return { folder, incomplete: "a file has a name that the grading machine does not allow" }
   }
+}
 
-  return folder
+/** Unlike `cpSync`, this copes with special files and with names in any encoding. */
+function copyFolder(from: string, to: string): void {
+  for (const { path, time, read } of listUpload(from).files) {
+    if (read === null) continue
+    writeFiles(to, [[path, read()]])
+    utimesSync(join(to, path), new Date(time), new Date(time))
+  }
 }
 
 /** Canvas says in a file's name that it was late, but not how late. */

@@ -84,6 +84,13 @@ export function fetchInto(repository: string, { url }: Origin, refspec: string):
   return attempt() && attempt()
 }
 
+/** A folder in which a student has run `git init` is committed as a mere link, without its files. */
+export function describeNestedRepository(repository: string, commit: string): string | undefined {
+  const listing = tryGit(repository, ["ls-tree", "-r", "-d", commit, "projects"]) ?? ""
+  const path = /^160000 .*\t(.*)$/m.exec(listing)?.[1]
+  return path === undefined ? undefined : `${path} is a repository of its own, so its files were not pushed`
+}
+
 export const hasProjects = (repository: string, commit: string): boolean =>
   tryGit(repository, ["cat-file", "-e", `${commit}:projects`]) !== undefined
 

@@ -1,6 +1,5 @@
 /** Finds the projects among a submission's files. Students upload them at any depth, and sometimes more than once. */
 import { stages, type Stage } from "../../../course/stages.ts"
-import { oneLine } from "../../../lib/text/style.ts"
 import { depthOf } from "../../../test-runner/sandbox/graded-files.ts"
 import type { SubmittedFile } from "./unpack.ts"
 
@@ -41,7 +40,6 @@ export function mapProjectFolders(
   all: readonly SubmittedFile[],
   wanted: readonly Stage[],
   preferred: string | undefined,
-  remarks: string[],
 ): readonly PathMapping[] {
   const mappings: PathMapping[] = []
   const chosenParents = new Set<string>()
@@ -50,10 +48,6 @@ export function mapProjectFolders(
     const sorted = sortByPreference(parents)
     const best = sorted.find((parent) => parent === preferred) ?? sorted[0] ?? ""
     const others = sorted.filter((parent) => parent !== best)
-
-    if (rankOf(best) === ranks.solutionsOrTests) {
-      remarks.push(`${oneLine(best + project)} was used because it is the only copy of ${project}`)
-    }
 
     chosenParents.add(best)
     mappings.push({ from: `${best}${project}/`, to: `projects/${project}/` })
@@ -72,9 +66,16 @@ export function mapProjectFolders(
 /** The parents of a project's copies that are equally likely to be the student's work, beginning with the default. */
 export function copiesOf(all: readonly SubmittedFile[], { name }: Stage): readonly string[] {
   const copies = findCopies(all.filter(({ path }) => path.includes(name))).get(name)
-  const parents = copies ? sortByPreference(copies) : []
-  return parents.filter((parent) => rankOf(parent) === rankOf(parents[0] ?? ""))
+  const [best, ...others] = copies ? sortByPreference(copies) : []
+  if (best === undefined) return []
+
+  // A copy inside the student's own repository is a backup, or somebody else's.
+  const isPeer = (parent: string): boolean => rankOf(parent) === rankOf(best) && !parent.startsWith(repositoryOf(best))
+  return [best, ...others.filter(isPeer)]
 }
+
+/** Whether a parent is one in which the workshop has its own code. */
+export const isForOurCode = (parent: string): boolean => rankOf(parent) === ranks.solutionsOrTests
 
 /** The root of the student's repository within the submission, judging by the first project. */
 export function repositoryRoot(mappings: readonly PathMapping[]): string {

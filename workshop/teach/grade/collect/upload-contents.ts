@@ -76,11 +76,11 @@ export function openUpload(upload: Upload): UploadContents {
 
 const workshopCommand = "workshop/bin/workshop.js"
 
-/** A clone that is handed in whole has our solutions and examples, which must not be taken for the student's. */
+/** In a whole clone, the subfolders of `solutions/` and the like have our code, which is not the student's work. */
 function withoutWorkshop(all: readonly SubmittedFile[]): readonly SubmittedFile[] {
   const commands = all.filter(({ path }) => path.endsWith(workshopCommand))
   const clones = commands.map(({ path }) => path.slice(0, -workshopCommand.length))
   const ours = new Set(clones.flatMap((clone) => workshopFolders.map((folder) => `${clone}${folder}/`)))
 
-  return all.filter(({ path }) => !enclosingFolders(path).some((folder) => ours.has(folder)))
+  return all.filter(({ path }) => !enclosingFolders(posix.dirname(path)).some((folder) => ours.has(folder)))
 }

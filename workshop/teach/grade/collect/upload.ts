@@ -51,7 +51,7 @@ export function listUpload(place: string): Upload {
   let isEmpty = true
 
   function visit(path: string, pathOnDisk: Buffer): void {
-    if (/^[^.]/.test(path)) isEmpty = false
+    if (/^[^.]/.test(path) || path === ".git") isEmpty = false
     if (!isStudentsFile(path) || files.length > maxFiles) return
 
     try {

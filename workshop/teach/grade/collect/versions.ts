@@ -3,12 +3,14 @@
  * student's work, so each file that looks like work ends up either in a version, or among what is unreadable.
  */
 import { posix } from "node:path"
-import { isWrittenByStudents } from "../../../course/skeletons.ts"
+import { isGiven } from "../../../course/project-files.ts"
+import { countStubs, isWrittenByStudents } from "../../../course/skeletons.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
+import { hashFiles } from "../../../lib/files.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
-import { copiesOf } from "./project-folders.ts"
+import { copiesOf, isForOurCode } from "./project-folders.ts"
 import { withoutSourceMapLinks } from "./read-submission.ts"
 import { isSameText, recognize, skeletonFilesOf } from "./recognize.ts"
 import type { UploadContents } from "./upload-contents.ts"
@@ -17,7 +19,7 @@ import { indexOf, isIn, usageOf } from "./used-files.ts"
 
 interface Versions {
   /** `misplaced` describes a file that we have put in the place of another, for the instructor to approve. */
-  readonly versions: readonly { readonly files: ProjectFiles; readonly misplaced?: string }[]
+  readonly versions: readonly { readonly files: ProjectFiles; readonly misplaced?: string | undefined }[]
   readonly unreadable: readonly Unreadable[]
   readonly remarks: readonly string[]
 }
@@ -53,13 +55,16 @@ export function versionsOf(
   const isAbsent = parents.length === 0 && misplaced.length === 0 && !first.has(indexOf(stage))
   if (isAbsent) return { versions: [], unreadable: unreadableWithoutProject(upload), remarks: [] }
 
+  const placed = withFiles(first, moved)
+  const hasOnlyLooseFiles = parents.length === 0 && upload.unreadable.length === 0
+  const main = hasOnlyLooseFiles ? withRestOfSkeleton(stage, placed) : placed
+
   // A single rival is tried, so that a backup such as `old.ts` raises no question unless it is better.
-  const main = withFiles(first, moved)
   const hasOneAlternative = rivals.length === 1 && others.length === 0
   const tried = hasOneAlternative ? rivals : []
   const untried = hasOneAlternative ? [] : rivals
   const all = [
-    ...[main, ...others].map((files) => ({ files })),
+    ...[main, ...others].map((files) => ({ files, misplaced: describeOurFolder(stage, parents) })),
     ...tried.map((file) => ({ files: withFiles(main, [file]), misplaced: oneLine(describeMisplaced(file)) })),
   ]
 
@@ -70,6 +75,7 @@ export function versionsOf(
   ]
   const unreadable = [
     ...upload.unreadable,
+    ...(all.length === 1 ? unreadableBesideSkeleton(stage, main, upload) : []),
     ...untried.map((file) => ({ reason: describeMisplaced(file), evidence: file.bytes })),
     ...all.flatMap(({ files }) => gapsIn(stage, files)),
   ]
@@ -82,11 +88,25 @@ function withFiles(files: ProjectFiles, moved: readonly MisplacedFile[]): Projec
   return new Map([...others, ...moved.map(({ place, bytes }) => [place, bytes] as const)])
 }
 
-const isUnchanged = (stage: Stage, { bytes }: MisplacedFile): boolean =>
+/** A student may upload just the files that they have written. This adds those in which nothing has to be written. */
+function withRestOfSkeleton(stage: Stage, files: ProjectFiles): ProjectFiles {
+  if (usageOf(stage, files).missing.length === 0) return files
+
+  const rest = skeletonFilesOf(stage).filter(
+    ({ path, text }) => isIn(path, stage) && !isGiven(path) && (path.includes("/optional/") || countStubs(text) === 0),
+  )
+  return new Map([...rest.map(({ path, text }) => [path, Buffer.from(text)] as const), ...files])
+}
+
+const isUnchanged = (stage: Stage, { bytes }: Pick<MisplacedFile, "bytes">): boolean =>
   skeletonFilesOf(stage).some(({ text }) => isSameText(text, String(bytes)))
 
 const describeMisplaced = ({ path, place }: MisplacedFile): string =>
   `${path} looks like a version of ${place}, but is not in its place`
+
+function describeOurFolder({ name }: Stage, [parent = ""]: readonly string[]): string | undefined {
+  return isForOurCode(parent) ? oneLine(`the only copy is in ${parent}${name}, and may be the course's own`) : undefined
+}
 
 function describeCopies({ name }: Stage, parents: readonly string[]): readonly string[] {
   if (parents.length < 2) return []
@@ -133,7 +153,9 @@ function findMisplaced(
 /** Finds what keeps a version from being the whole project: files that are missing, damaged or mixed up. */
 function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
   const { used, missing } = usageOf(stage, files)
-  const gaps: Unreadable[] = missing.map((path) => ({ reason: `${path} is needed, but was not found`, evidence: "" }))
+  const evidence = hashFiles(used)
+  const gaps: Unreadable[] = missing.map((path) => ({ reason: `${path} is needed, but was not found`, evidence }))
+  if (files.get(indexOf(stage))?.length === 0) gaps.push({ reason: `${indexOf(stage)} is empty`, evidence })
 
   for (const [path, bytes] of used) {
     const isInSkeleton = skeletonFilesOf(stage).some((file) => file.path === path)
@@ -144,6 +166,24 @@ function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
   }
 
   return gaps
+}
+
+/**
+ * Whoever hands in an untouched skeleton and something else has probably put their work in the latter. That does not
+ * hold for a clone, which has every skeleton from the start, and many other files.
+ */
+function unreadableBesideSkeleton(stage: Stage, files: ProjectFiles, upload: UploadContents): readonly Unreadable[] {
+  const own = [...usageOf(stage, files).used].filter(([path]) => isWrittenByStudents(path))
+  const isUntouched = own.every(([, bytes]) => isUnchanged(stage, { bytes }))
+  const isClone = upload.files.some(({ path }) => posix.basename(path) === "package.json")
+  if (!isUntouched || isClone) return []
+
+  const isExpected = /(^|\/)(\.|projects\/|\d\d-[\w-]+\/|README\.md$|index\.ts$)/
+  const others = upload.files.filter(({ path, resembles }) => resembles === undefined && !isExpected.test(path))
+  if (others.length === 0) return []
+
+  const reason = `the project is untouched, and the work may be in ${formatSome(others.map(({ path }) => path))}`
+  return [{ reason, evidence: others.map(({ size }) => size).join() }]
 }
 
 /** A project is known to be absent only if the upload is empty, or if all of it was read and it has other projects. */

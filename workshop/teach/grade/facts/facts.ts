@@ -3,7 +3,6 @@
  * no score in it, so no setting can make it out of date. Times are in milliseconds since 1970.
  */
 import * as z from "zod"
-import { hashOf } from "../../../lib/files.ts"
 import type { ClassList } from "../../people/class-list.ts"
 import { person } from "../../people/person.ts"
 import { testRecord } from "./test-record.ts"
@@ -57,18 +56,6 @@ export const collection = z.object({
   entries: z.array(entry).readonly(),
 })
 
-/** Release 6.0.0 recorded an upload that it could not read as if nothing had come, but with one of these remarks. */
-const remarkOnUnreadable = /it cannot be unpacked|^no project folder .* the submission contains/
-
-export function withUnreadableMarked(old: Collection): Collection {
-  const entries = old.entries.map((each): Entry => {
-    const unreadable = each.remarks.find((remark) => remarkOnUnreadable.test(remark))
-    if (each.submission !== null || unreadable === undefined) return each
-    return { ...each, submission: hashOf(`${old.project} ${unreadable}`).slice(0, 16), unreadable, remarks: [] }
-  })
-  return { ...old, entries }
-}
-
 /** Whom an alias has stood for in a project: see `score/aliases.ts`. */
 export const membership = z.object({ alias: z.string(), project: z.number(), members: z.array(person).readonly() })
 
@@ -103,6 +90,9 @@ export type Membership = Readonly<z.infer<typeof membership>>
 export type Result = Readonly<z.infer<typeof result>>
 export type MarkedPaper = Readonly<z.infer<typeof markedPaper>>
 export type ExamMarking = Readonly<z.infer<typeof examMarking>>
+
+export const hasCodeToRun = ({ submission, unreadable }: Entry): boolean =>
+  submission !== null && unreadable === undefined
 
 /** Names a result by everything that it depends on. */
 export interface RunId {

@@ -3,10 +3,13 @@ import { pointsOf } from "../../../course/required.ts"
 import { count, formatSome } from "../../../lib/text/style.ts"
 import type { TestRecord } from "../facts/test-record.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
-import { earnsPoints, scoreFor, shareEarned } from "../score/points.ts"
+import { earnsPoints, shareEarned } from "../score/points.ts"
 import type { GradedProject, GradedSubmission } from "../score/submissions.ts"
 import type { Settings } from "../settings/settings.ts"
 import { formatCap } from "./safety.ts"
+
+/** A score is rounded only at the end, so the steps need more digits if they are to add up to it. */
+const roundStep = (value: number): number => Number(value.toFixed(4))
 
 /** Returns a sentence for each step that applies, and one for the result. */
 export function describeArithmetic(
@@ -15,10 +18,12 @@ export function describeArithmetic(
   { bonusPercent }: Settings,
 ): readonly string[] {
   const { required, optional } = requiredAndOptionalIn(verdict.tests)
-  const base = scoreFor(shareEarned(required), points)
-  const bonus = scoreFor((bonusPercent / 100) * shareEarned(optional), points)
-  const beforeCap = scoreFor(verdict.cap?.shareWithout ?? verdict.share, points)
-  const afterCap = scoreFor(verdict.share, points)
+  const base = roundStep(shareEarned(required) * points)
+  const bonus = roundStep((bonusPercent / 100) * shareEarned(optional) * points)
+  const beforeCap = roundStep(base + bonus)
+  const most = verdict.cap ? roundStep((verdict.cap.percent / 100) * points) : Infinity
+  const afterCap = Math.min(beforeCap, most)
+  const afterPenalty = roundStep(afterCap * (1 - lateness.penaltyPercent / 100))
 
   const steps = [`Required tests: ${describeShare(required)} × ${points} = ${base}.`]
   if (bonusPercent > 0 && shareEarned(optional) > 0) {
@@ -26,15 +31,15 @@ export function describeArithmetic(
     steps.push(`Bonus for optional tests: ${product}. That makes ${beforeCap}.`)
   }
   if (verdict.cap) {
-    const limit = `${verdict.cap.percent}% × ${points} = ${scoreFor(verdict.cap.percent / 100, points)}`
+    const limit = `${verdict.cap.percent}% × ${points} = ${most}`
     steps.push(`Cap: the project is ${formatCap(verdict) ?? ""}, so it gets at most ${limit}.`)
   }
   if (lateness.penaltyPercent > 0) {
-    const product = `${afterCap} × ${100 - lateness.penaltyPercent}% = ${verdict.score}`
+    const product = `${afterCap} × ${100 - lateness.penaltyPercent}% = ${afterPenalty}`
     steps.push(`Late penalty: ${lateness.penaltyPercent}% for ${count(lateness.days, "day")}, and ${product}.`)
   }
 
-  return [...steps, `Score: ${verdict.score} of ${points}.`]
+  return [...steps, `Score${afterPenalty === verdict.score ? "" : ", rounded"}: ${verdict.score} of ${points}.`]
 }
 
 /** As in `40 of the 50 that count pass, and 40/50`. */

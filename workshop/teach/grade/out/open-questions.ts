@@ -86,7 +86,9 @@ function aboutUnreadable(gradebook: Gradebook): OpenQuestion {
 
     const copy = gradebook.pathOfUpload(sighting.entry)
     const where = copy === undefined ? `It came from ${sighting.collection.source}.` : `It is kept as ${copy}.`
-    const rest = score.best ? ` The rest gets ${formatScore(score.best.verdict.score, score.project.points)}.` : ""
+    const rest = score.best
+      ? ` Without it, the score is ${formatScore(score.best.verdict.score, score.project.points)}.`
+      : ""
     return [
       `# ${describeWhose(submission)}: ${standing.reason}.`,
       `# ${where}${rest}`,
@@ -95,7 +97,7 @@ function aboutUnreadable(gradebook: Gradebook): OpenQuestion {
   })
 
   return {
-    text: 'These uploads could not be read or placed, so there is no score. Either repair one in a folder with the student\'s name, such as ../repaired/NAME/, and collect ../repaired. Or, to grade the student without it, copy its line to "void" in course.yaml.',
+    text: 'These uploads could not be read or placed, so there is no score. If you can, repair each in a folder with the student\'s name, such as ../repaired/NAME/, and collect ../repaired. If you cannot, or if it is still listed after that, copy its line to "void" in course.yaml.',
     cases,
   }
 }
@@ -106,17 +108,24 @@ function aboutDoubts(gradebook: Gradebook): OpenQuestion {
     if (standing.kind !== "in doubt") return []
 
     const { id, time } = sighting.collection
+    const format = (moment: number): string => formatTime(moment, gradebook.settings.timeZone)
+
+    // If we had the work before the deadline, its exact time makes no difference.
+    const due = submission.deadline.due ?? submission.deadline.closes ?? Infinity
+    const answer = time <= due ? format(time) : "YYYY-MM-DD HH:MM"
+    const deadline = time <= due ? "" : `, and was due at ${format(due)}`
+
     const earned = formatScore(standing.verdict.score, score.project.points)
     const instead = score.best ? `, instead of ${score.best.verdict.score}` : ""
     return [
       `# ${describeWhose(submission)}: ${describeUndecided(submission)}.`,
-      `# It would get ${earned}${instead}. It was collected at ${formatTime(time, gradebook.settings.timeZone)}, in ${id}.`,
-      formatSetting(submission, "time: YYYY-MM-DD HH:MM"),
+      `# It would get ${earned}${instead}. It is from collection ${id}${deadline}.`,
+      formatSetting(submission, `time: ${answer}`),
     ]
   })
 
   return {
-    text: 'These submissions would raise a score, and wait for your decision. To let one count, copy its line to "times" in course.yaml, and fill in when the student handed it in. Otherwise, copy it to "void", with a "reason" in place of the time.',
+    text: 'These submissions would raise a score, and wait for your decision. To let one count, copy its line to "times" in course.yaml, with the time at which the student handed it in, or with the deadline to call it punctual. To reject it, copy it to "void", with a "reason" in place of the time.',
     cases,
   }
 }
@@ -179,7 +188,12 @@ function countByProject(submissions: readonly StudentsSubmission[]): readonly st
 
 /** What the instructor should know, although nothing waits for a decision. */
 export function notices(gradebook: Gradebook): readonly OpenQuestion[] {
-  const all = [aboutNotDue(gradebook), aboutFormerTeams(gradebook), aboutInconsistent(gradebook)]
+  const all = [
+    aboutNotDue(gradebook),
+    aboutFormerTeams(gradebook),
+    aboutUnusedAliases(gradebook),
+    aboutInconsistent(gradebook),
+  ]
   return all.filter(({ cases }) => cases.length > 0)
 }
 
@@ -199,11 +213,15 @@ function aboutNotDue(gradebook: Gradebook): OpenQuestion {
   }
 }
 
+function aboutUnusedAliases({ authors }: Gradebook): OpenQuestion {
+  return { text: "These aliases fit none of the work that has been collected so far.", cases: authors.aliases.unused }
+}
+
 function aboutFormerTeams({ authors }: Gradebook): OpenQuestion {
   return {
     text: 'These teams have changed, and their earlier work stays with the members of that time. To confirm or correct that, name the projects under "aliases", as in: team-1: { 4: [ada, ben], 5-11: [ada, cleo] }',
     cases: [...authors.aliases.formerTeams.values()].map(
-      ({ alias, project, students }) => `${alias}, project ${project}: ${formatList(students.map(formatPerson))}`,
+      ({ alias, project, members }) => `${alias}, project ${project}: ${formatList(members.map(formatPerson))}`,
     ),
   }
 }

@@ -4,6 +4,7 @@ import { titleOf } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
+import { hasCodeToRun } from "../facts/facts.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { ExamScore, Gradebook } from "../score/gradebook.ts"
 import { cellOf } from "../score/outcome.ts"
@@ -255,7 +256,7 @@ function Collections({ gradebook: { collections, settings } }: SectionProps) {
       </td>
       <td>{formatTime(time, settings.timeZone)}</td>
       <td>{source}</td>
-      <td>{entries.filter(({ submission }) => submission !== null).length}</td>
+      <td>{entries.filter(hasCodeToRun).length}</td>
       <td>{voidReason !== undefined && `void: ${voidReason}`}</td>
     </tr>
   ))

@@ -66,6 +66,7 @@ export function describeUndecided({ standing, sighting }: Submission): string {
     "shared repository": "another student's clone is of the same repository",
     "other branch": `there is work on the branch "${branch}", which is not merged`,
     "misplaced file": misplaced,
+    "voided before": "the work has the same code as a submission that was set aside",
     "marked late": "Canvas says that the work was late, but not how late",
     "late in Moodle": "the work seems late in Moodle's worksheet, whose times do not fit the course's deadline",
     "after the deadline": "work has turned up since a collection after the deadline, and its time is not known",

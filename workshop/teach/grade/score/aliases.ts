@@ -3,7 +3,7 @@
  * not give last week's work to this week's members. The members that an alias first had in a project are therefore kept
  * as a fact, and only an alias that names the project overrides them.
  */
-import { foldCase, personOf } from "../../people/person.ts"
+import { foldCase, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Membership } from "../facts/facts.ts"
 import type { SettingPath, Settings } from "../settings/settings.ts"
@@ -14,21 +14,16 @@ interface Meaning {
   readonly students: readonly Student[]
 }
 
-/** A project in which an alias does not stand for the students that `course.yaml` has now. */
-interface FormerTeam {
-  readonly alias: string
-  readonly project: number
-  readonly students: readonly Student[]
-}
-
 export class Aliases {
   readonly #roster: Roster
   readonly #memberships: readonly Membership[]
+  readonly #used = new Set<string>()
   readonly #meanings = new Map<string, readonly Meaning[]>()
 
-  /** What `studentsOf` has found, by alias and project. */
+  /** The memberships that `studentsOf` has used, and that the facts lack. */
   readonly unrecorded = new Map<string, Membership>()
-  readonly formerTeams = new Map<string, FormerTeam>()
+  /** The recorded memberships that differ from `course.yaml`. */
+  readonly formerTeams = new Map<string, Membership>()
 
   /** @param named  finds a student that a setting names */
   constructor(
@@ -54,25 +49,59 @@ export class Aliases {
     return this.#meaningOf(alias, project) !== undefined
   }
 
-  studentsOf(alias: string, project: number | undefined): readonly Student[] {
+  /**
+   * Finds the alias by which a student hands in for a team, whatever the source calls them.
+   * @param authorsNames  what it does call them
+   */
+  teamNamedAfter(student: Student, authorsNames: readonly string[], project: number): string | undefined {
+    return [...this.#meanings.keys()].find((alias) => {
+      if (!this.#meaningOf(alias, project)?.students.includes(student)) return false
+
+      const named = new Set([...this.#roster.named(alias), ...this.#roster.withLogin(alias)])
+      return named.size === 0 ? authorsNames.includes(alias) : named.size === 1 && named.has(student)
+    })
+  }
+
+  /** The aliases that `studentsOf` has not been asked about. */
+  get unused(): readonly string[] {
+    return [...this.#meanings.keys()].filter((alias) => !this.#used.has(alias))
+  }
+
+  /** @returns `undefined` if the instructor has to say who was in the team */
+  studentsOf(alias: string, project: number | undefined): readonly Student[] | undefined {
+    this.#used.add(alias)
+
     const { projects, students = [] } = this.#meaningOf(alias, project) ?? {}
     if (project === undefined) return students
 
     const key = `${alias} ${project}`
     const recorded = this.#memberships.findLast((each) => each.alias === alias && each.project === project)
-    const former = recorded?.members.flatMap((member) => this.#roster.identify(member, false) ?? []) ?? []
+    const former = recorded?.members.flatMap((member) => this.#find(member)) ?? []
     const isSame = former.length === students.length && former.every((student) => students.includes(student))
     if (isSame) return students
 
     // One student in place of another is no change in a team, but the correction of a mistake.
     const isTeam = recorded !== undefined && Math.max(recorded.members.length, students.length) > 1
     if (isTeam && projects === undefined) {
-      this.formerTeams.set(key, { alias, project, students: former })
-      return former
+      this.formerTeams.set(key, { alias, project, members: recorded.members })
+
+      // Somebody whom the roster no longer has may have left, or may be one of the new members under another name.
+      const mayBeRenamed = former.length < recorded.members.length && students.some((each) => !former.includes(each))
+      return mayBeRenamed ? undefined : former
     }
 
-    this.unrecorded.set(key, { alias, project, members: students.map(personOf) })
+    this.unrecorded.set(key, { alias, project, members: students })
     return students
+  }
+
+  #find(member: Person): readonly Student[] {
+    const student = this.#roster.identify(member, false)
+    if (student) return [student]
+
+    // A roster that was made from the names of folders is often replaced by a proper one.
+    const hasOnlyName = member.id === null && member.email === null
+    const candidates = hasOnlyName ? this.#roster.mentionedIn(member.student) : []
+    return candidates.length === 1 ? candidates : []
   }
 
   #meaningOf(alias: string, project: number | undefined): Meaning | undefined {

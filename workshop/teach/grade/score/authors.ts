@@ -87,21 +87,25 @@ export class Authors {
   #identify(author: Person, hasNamesake: boolean, project: number | undefined): readonly Student[] | undefined {
     const names = namesOf(author)
     const alias = names.find((name) => this.aliases.has(name, project))
+    const known =
+      this.#roster.identify(author, hasNamesake) ??
+      this.#roster.identify(this.#participants.get(author.id) ?? author, hasNamesake)
 
     // An alias for a mere name must not take the work of a namesake whom the roster knows by their id or address.
     const isOnlyForName = alias === foldCase(author.student) && alias !== foldCase(formatPerson(author))
-    const student =
-      this.#roster.identify(author, hasNamesake) ??
-      this.#roster.identify(this.#participants.get(author.id) ?? author, hasNamesake)
-    if (alias !== undefined && !(isOnlyForName && student)) return this.aliases.studentsOf(alias, project)
+    if (alias !== undefined && !(isOnlyForName && known)) return this.aliases.studentsOf(alias, project)
 
     // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.
-    if (student) return [student]
-    if (names.some((name) => this.#ignored.has(name))) return []
+    if (!known && names.some((name) => this.#ignored.has(name))) return []
 
-    // An exam paper has the name that the roster had, so a part of that name says nothing.
-    const candidates = project === undefined ? [] : this.candidatesFor(author)
-    return candidates.length === 1 ? candidates : undefined
+    // An exam paper is one student's, and has the name that the roster had.
+    if (project === undefined) return known && [known]
+
+    const [student, ...others] = known ? [known] : this.candidatesFor(author)
+    if (!student || others.length > 0) return undefined
+
+    const team = this.aliases.teamNamedAfter(student, names, project)
+    return team === undefined ? [student] : this.aliases.studentsOf(team, project)
   }
 
   /** The students that the name of a folder, a file or a branch points to. */
@@ -124,7 +128,8 @@ export class Authors {
   /** The students that an instructor may mean by an id, an email address, a name or an alias. */
   find(name: string): readonly Student[] {
     const onRoster = this.#roster.named(name)
-    return onRoster.length > 0 ? onRoster : [...(this.#byAuthorsName.get(foldCase(name)) ?? [])]
+    if (onRoster.length > 0) return onRoster
+    return [...(this.#byAuthorsName.get(foldCase(name)) ?? this.#roster.withLogin(name))]
   }
 
   /**

@@ -2,6 +2,8 @@
  * Applies the instructor's exceptions to particular students and submissions. An exception that would have no effect is
  * an error, because whoever wrote it believes that it has one.
  */
+import { memoize } from "../../../lib/memoize.ts"
+import { isRepeatedBy } from "../facts/older-facts.ts"
 import { canvasTitleOf, isExcusedInCanvas } from "../../people/canvas.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Collection, Entry, Facts } from "../facts/facts.ts"
@@ -70,9 +72,10 @@ export class Decisions {
     return isExcused ? { kind: "excused", reason: "Canvas's gradebook says so." } : undefined
   }
 
-  whyCollectionIsVoid({ id }: Collection): string | undefined {
-    return this.#void.find(({ collection }) => collection === id)?.reason
-  }
+  readonly whyCollectionIsVoid = memoize((look: Collection): string | undefined => {
+    const same = this.#facts.collections.filter((other) => other.id === look.id || isRepeatedBy(other, look))
+    return this.#void.find(({ collection }) => same.some(({ id }) => id === collection))?.reason
+  })
 
   voidSubmissionsOf(student: Student): readonly { readonly submission: string; readonly reason: string }[] {
     return this.#void.flatMap(({ submission, students, reason }) =>
@@ -86,13 +89,19 @@ export class Decisions {
    * @param foundIn  the collections that have the submission, oldest first
    */
   timeOf(authors: readonly Student[], id: string, foundIn: readonly Collection[]): number | undefined {
-    const own = this.#times.find(
-      ({ submission, students }) => submission === id && students.some((student) => authors.includes(student)),
-    )
-    if (own) return own.time
+    const own = this.ownTimeOf(authors, id)
+    if (own !== undefined) return own
 
     const times = foundIn.map(({ id }) => this.#times.find(({ collection }) => collection === id)?.time)
     return times[0] === undefined ? undefined : Math.min(...times.filter((time) => time !== undefined))
+  }
+
+  /** The time of a line that names the submission itself, and not its collection. */
+  ownTimeOf(authors: readonly Student[], id: string): number | undefined {
+    const own = this.#times.find(
+      ({ submission, students }) => submission === id && students.some((student) => authors.includes(student)),
+    )
+    return own?.time
   }
 
   #resolveExtension(extension: Extension, path: SettingPath): Resolved<Extension> {

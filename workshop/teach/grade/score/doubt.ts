@@ -5,7 +5,7 @@
 import { doubtfulPlaces, type Collection, type Doubt } from "../facts/facts.ts"
 import type { Arrival, Deadline, Sighting } from "./lateness.ts"
 
-export type ReasonToDecide = Doubt | "after the deadline"
+export type ReasonToDecide = Doubt | "after the deadline" | "voided before"
 
 interface Evidence {
   readonly id: string
@@ -67,6 +67,6 @@ function turnedUpLater(
   )
 }
 
-function isFailedFetch({ entry, collection }: Sighting): boolean {
+export function isFailedFetch({ entry, collection }: Sighting): boolean {
   return entry.repository !== null && !collection.fetched.includes(entry.repository)
 }

@@ -4,9 +4,9 @@
  * of the replicated state machine, applied to grades: see ADR 19.
  */
 import { stages } from "../../../course/stages.ts"
-import { formatPerson, type Person } from "../../people/person.ts"
+import { formatPerson, personOf, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
-import type { Collection, ExamMarking, Facts, MarkedPaper, RunId } from "../facts/facts.ts"
+import type { Collection, ExamMarking, Facts, MarkedPaper, Membership, RunId } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
 import { defaultPoints, type Settings } from "../settings/settings.ts"
 import { Authors } from "./authors.ts"
@@ -14,7 +14,7 @@ import { Decisions } from "./decisions.ts"
 import { withMoodleTimes } from "./moodle-times.ts"
 import { sumOf, type Outcome, type OutOf } from "./outcome.ts"
 import { roundToHundredths } from "./points.ts"
-import { scoreProject, type ProjectScore } from "./project-score.ts"
+import { isNotStarted, scoreProject, type ProjectScore } from "./project-score.ts"
 import type { GradedProject, OwnSighting } from "./submissions.ts"
 
 interface GradedExam {
@@ -180,6 +180,17 @@ function scoreExam(
   if (decided || points === undefined || points === "withdrawn") return { exam, outcome: decided }
   if (points === "incomplete") return { exam, outcome: { kind: "pending", waitsFor: "decision" } }
   return { exam, outcome: { kind: "scored", score: points } }
+}
+
+/** The memberships to record. A team can still change freely in a project that none of its members has begun. */
+export function newMemberships({ authors, rows }: Gradebook): readonly Membership[] {
+  function isBegun({ project, members }: Membership): boolean {
+    const scores = rows.filter(({ student }) => members.includes(student)).flatMap((row) => row.projects)
+    return scores.some((score) => score.project.stage.n === project && score.best && !isNotStarted(score.best.verdict))
+  }
+
+  const begun = [...authors.aliases.unrecorded.values()].filter(isBegun)
+  return begun.map((membership) => ({ ...membership, members: membership.members.map(personOf) }))
 }
 
 /** The runs that the gradebook still needs. Students who have handed in the same files share one. */

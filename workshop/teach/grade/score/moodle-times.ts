@@ -2,6 +2,7 @@
  * Takes the times of submissions from Moodle's grading worksheets, since a download has none. A worksheet does not name
  * its time zone, so a time counts only if what Moodle says about lateness agrees with the course's deadline.
  */
+import { memoize } from "../../../lib/memoize.ts"
 import { moodleTimeHeading, type ClassList } from "../../people/class-list.ts"
 import { hasMoodleId } from "../../people/person.ts"
 import type { Collection, Entry } from "../facts/facts.ts"
@@ -22,6 +23,20 @@ export function withMoodleTimes(
   rosters: readonly ClassList[],
   { projects, timeZone }: Settings,
 ): readonly Collection[] {
+  const rows = rosters.flatMap((roster) => rowsIn(roster, timeZone))
+  const rowsOfProject = memoize((n: number) => {
+    const own = collections.filter(({ project }) => project === n)
+    return rowsByEntry(own, rows)
+  })
+
+  return collections.map((collection) => {
+    const { closes, due = closes } = projects[collection.project] ?? {}
+    const rowOf = rowsOfProject(collection.project)
+    return { ...collection, entries: collection.entries.map((entry) => withTime(entry, rowOf.get(entry), due)) }
+  })
+}
+
+function rowsByEntry(collections: readonly Collection[], rows: readonly WorksheetRow[]): Map<Entry, WorksheetRow> {
   const sightings = new Map<string | null, { entry: Entry; time: number }[]>()
   for (const { entries, time } of collections) {
     for (const entry of entries) {
@@ -32,7 +47,7 @@ export function withMoodleTimes(
 
   // A row is about the first download after its time. Work that is new in a later one needs a later worksheet.
   const rowOf = new Map<Entry, WorksheetRow>()
-  for (const row of rosters.flatMap((roster) => rowsIn(roster, timeZone))) {
+  for (const row of rows) {
     const own = sightings.get(row.participant) ?? []
     const download = own.find(({ time }) => time >= (row.time ?? Infinity))
 
@@ -44,10 +59,7 @@ export function withMoodleTimes(
     }
   }
 
-  return collections.map((collection) => {
-    const { closes, due = closes } = projects[collection.project] ?? {}
-    return { ...collection, entries: collection.entries.map((entry) => withTime(entry, rowOf.get(entry), due)) }
-  })
+  return rowOf
 }
 
 function withTime(entry: Entry, row: WorksheetRow | undefined, due: number | undefined): Entry {

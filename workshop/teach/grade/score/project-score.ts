@@ -6,6 +6,7 @@ import { isComplete } from "../../../course/required.ts"
 import { formatAuthors } from "../collect/source.ts"
 import type { Collection } from "../facts/facts.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
+import { isFailedFetch } from "./doubt.ts"
 import type { Deadline } from "./lateness.ts"
 import type { Outcome } from "./outcome.ts"
 import { scoreFor } from "./points.ts"
@@ -105,7 +106,7 @@ function couldBeBetter(
     case "unreadable": {
       const fullScore = scoreFor(1, context.project.points, lateness.penaltyPercent)
       const isMatched = best !== undefined && isDone(best.verdict) && bestScore >= fullScore
-      return !isMatched && !all.some((other) => replaces(other, submission))
+      return !isMatched && !all.some((other) => repairs(context, other, submission) || asksAgain(other, submission))
     }
     case "graded":
     case "closed":
@@ -114,13 +115,21 @@ function couldBeBetter(
   }
 }
 
+/** A failed fetch, and an upload of which release 6.0.0 kept no copy, give way to a later question about the same. */
+function asksAgain({ sighting: later }: Submission, { sighting }: Submission): boolean {
+  if (later.entry.unreadable === undefined || later.collection.time <= sighting.collection.time) return false
+  if (isFailedFetch(sighting)) return isFailedFetch(later)
+  return sighting.entry.upload === undefined && later.collection.source === sighting.collection.source
+}
+
 /** Whether a submission takes the place of something that we could not read. */
-function replaces({ standing, arrival, sighting, foundIn, lateness }: Submission, unreadable: Submission): boolean {
+function repairs({ decisions }: ScoringContext, submission: Submission, unreadable: Submission): boolean {
+  const { id, standing, sighting, foundIn, lateness } = submission
   if (standing.kind !== "graded") return false
 
-  // The instructor has repaired the upload if they collect work afterwards, and say that it had come by then.
+  // The instructor has repaired the upload if they collect work afterwards, and say that this work had come by then.
   const firstSeen = unreadable.sighting.collection.time
-  const isBackdated = arrival.kind === "exact" && arrival.by === "instructor" && arrival.time <= firstSeen
+  const isBackdated = (decisions.ownTimeOf(sighting.students, id) ?? Infinity) <= firstSeen
   if (isBackdated && sighting.collection.time > firstSeen) return true
 
   // The student has repaired it if a later look finds their repository in order, and the delay costs them nothing.

@@ -93,10 +93,7 @@ export function judgeSubmissions(context: ScoringContext): readonly Submission[]
     if (isNew) submissions.push(judgeSubmission(context, id, sighting, submissions))
   }
 
-  return submissions.map((submission) => {
-    const reason = whyVoid(context, submission, submissions)
-    return reason === undefined ? submission : { ...submission, standing: { kind: "void", reason } }
-  })
+  return submissions.map((each) => ({ ...each, standing: standingAfterVoids(context, each, submissions) }))
 }
 
 export function deadlineFor({ course, decisions, project }: ScoringContext, authors: readonly Student[]): Deadline {
@@ -149,21 +146,27 @@ function judgeSubmission(
 }
 
 /**
- * Void code stays void under any id. But to reject a doubtful submission, such as a late one or an edit in the
- * instructor's clone, says nothing against what the student has handed in properly.
+ * Void code stays void under any id. But a doubtful submission, such as one on another branch, may have been rejected
+ * for its code or only for its place. So that leaves the earlier proper ones alone, and a later one needs a decision.
  */
-function whyVoid(
+function standingAfterVoids(
   { decisions, facts, project, student }: ScoringContext,
-  { id, isDoubtful }: Submission,
+  submission: Submission,
   all: readonly Submission[],
-): string | undefined {
-  const decision = decisions.voidSubmissionsOf(student).find(({ submission }) => {
-    const voided = all.find((each) => each.id === submission)
-    if (!voided || (voided.isDoubtful && !isDoubtful)) return false
-    return haveSameCode(facts, project.stage, voided.id, id)
+): Standing {
+  const { id, isDoubtful, arrival, standing } = submission
+  const voids = decisions.voidSubmissionsOf(student).flatMap(({ submission: named, reason }) => {
+    const voided = all.find((each) => each.id === named)
+    return voided && haveSameCode(facts, project.stage, named, id) ? [{ voided, reason }] : []
   })
 
-  return decision?.reason
+  const applying = voids.find(({ voided }) => isDoubtful || !voided.isDoubtful)
+  if (applying) return { kind: "void", reason: applying.reason }
+
+  const hasReturned = voids.some(({ voided }) => all.indexOf(voided) < all.indexOf(submission))
+  const isApproved = arrival.kind === "exact" && arrival.by === "instructor"
+  if (standing.kind !== "graded" || !hasReturned || isApproved) return standing
+  return { kind: "in doubt", verdict: standing.verdict, doubt: "voided before" }
 }
 
 /** The time that the instructor has given the same code under another id, unless the new one earns more after all. */

@@ -20,4 +20,8 @@ while IFS=$tab read -r student name; do
   git -C "$folder" push --force origin "$commit:refs/heads/feedback" < /dev/null ||
     { echo "$student: the feedback was not pushed" >&2; status=1; }
 done < "$grades/clones.tsv"
+cut -f 1 "$grades/addresses.tsv" | while IFS= read -r student; do
+  cut -f 1 "$grades/clones.tsv" | grep -qxF -e "$student" ||
+    echo "$student has no repository of their own, so send them their feedback in another way" >&2
+done
 exit $status

@@ -47,6 +47,28 @@ test("a project that needs a helper from an earlier one, which was not handed in
   expect(collectFrom(importing("termAt"), "5").unreadable).toBeUndefined()
 })
 
+test.each([
+  [{ "index.ts": "" }, "is empty"],
+  [{ ".git/HEAD": "" }, "was not found"],
+  [{ ...readSkeletons("projects/04"), "work.patch": "+ code" }, "may be in work.patch"],
+])("upload %# has no work that we can see, which is not the same as none", (files, reason) => {
+  expect(collectFrom(makeFolder(files)).unreadable).toContain(reason)
+})
+
+test.each(["solutions", "backup/projects"])("a copy in %s/ does not count without a decision", (parent) => {
+  const own = parent === "solutions" ? replicationFile : logFile
+  const { entries } = collectFrom(makeFolder({ [own]: "mine", [`${parent}/04-the-log/index.ts`]: correctLog() }))
+  expect(entries.at(-1)?.doubt).toBe("misplaced file")
+})
+
+test("the files that a student has written are enough, without the index.ts that only exports them", () => {
+  const textOf = (name: string) => referenceSubmission(undefined).get(`projects/06-consensus/${name}`) ?? ""
+  const uploadOf = (...names: string[]) => makeFolder(Object.fromEntries(names.map((name) => [name, textOf(name)])))
+
+  expect(collectFrom(uploadOf("commitment.ts", "service.ts"), "6").unreadable).toBeUndefined()
+  expect(collectFrom(uploadOf("commitment.ts"), "6").unreadable).toContain("service.ts is needed")
+})
+
 test("a file that is too large to keep is named, and the rest is graded", () => {
   const folder = makeFolder({ [logFile]: "fine", "demo.mp4": "" })
   truncateSync(join(folder, "demo.mp4"), 51 * 2 ** 20)
@@ -128,6 +150,17 @@ describe.skipIf(process.platform === "win32")("a repository", () => {
     pushTo(host, "main", workPassing(9))
     await course.collect(clones)
     expect(course.scores()).toEqual(["ben 9"])
+  })
+
+  test("whose branch was voided raises a question again when that code is merged", async () => {
+    const host = makeHost(workPassing(3))
+    pushTo(host, "fix", `${workPassing(9)}code()`)
+    const { clones, course } = await collectClone(host)
+    course.configure(`void:\n${(await lineToCopy(course, "fix")).replace(/time: .* /, "reason: No ")}`)
+
+    pushTo(host, "main", `${workPassing(9)}code()`)
+    await course.collect(clones)
+    await expectFailure(course.command(), "the same code as a submission that was set aside")
   })
 
   test("with better work beside projects/ raises a question", async () => {

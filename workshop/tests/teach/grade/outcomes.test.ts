@@ -117,6 +117,27 @@ test.each([
   expect(() => gradebookOf({ roster })).toThrow("change its headings")
 })
 
+test.each([person("Ben_Li"), person("ben", "4")])("%j points to two students, and so is nobody's", (author) => {
+  const roster = "name,id,email\nBen Li,4,bli@x\nBen Marsh,5,ben@x"
+  expect(totalsOf({ roster, collections: [collection("2027-01-01", [entry(author, "10")])] })).not.toContain(10)
+})
+
+test.each(["dev@x", "dev", "Dev Patel", "pateldev", "104"])("the alias %j lets Dev hand in for a pair", (alias) => {
+  const roster = 'Student,ID,SIS Login ID,Section\n"Patel, Dev",104,dev@x,A\n"Ray, Eve",105,eve@x,A'
+  const collections = [4, 5].map((project) =>
+    collection("2027-01-01", [entry(person("pateldev", "104"), "7")], { project }),
+  )
+
+  expect(totalsOf({ roster, collections, settings: `aliases: { ${alias}: { 4: [dev, eve] } }` })).toEqual([14, 7])
+})
+
+test("a folder that was voided in release 6.0.0 stays void when more is found in it", () => {
+  const again = [entry("ada", "7", { upload: "a" }), entry("ada", "9", { upload: "a" })]
+  const collections = [collection("2027-01-01", [entry("ada", "7")]), collection("2027-01-02", again)]
+
+  expect(gradebookOf({ collections, settings: "void: [{ collection: 2027-01-01, reason: x }]" }).projects).toEqual([])
+})
+
 test("a column that we do not need may have any heading", () => {
   expect(gradebookOf({ roster: "email,Gruppe\nada@x,Montag\nben@x,Montag" }).rows).toHaveLength(2)
 })

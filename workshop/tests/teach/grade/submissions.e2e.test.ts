@@ -12,7 +12,7 @@ import { parseStages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { git as runGit } from "../../../lib/git.ts"
-import { collectFrom, zip } from "./uploads.ts"
+import { collectFrom, correctLog, zip } from "./uploads.ts"
 
 const readProject4 = (folder: string) => readSubmission({ folder }, parseStages("4"))
 
@@ -253,7 +253,7 @@ test("a student cannot submit a platform export containing other students' work"
 })
 
 test("an instructor's own folder: links and Unix archives; other files are reported, with control characters escaped", () => {
-  const ada = makeFolder({ [index]: "", "old/projects/04-the-log/index.ts": "" })
+  const ada = makeFolder({ [index]: "new", "old/projects/04-the-log/index.ts": "old" })
   const all = makeFolder({ "notes.txt": "", "\u001b[2Jeve/report.pdf": "", "broken.zip": "no archive" })
   symlinkSync(ada, join(all, "ada"))
   tar({ file: join(all, "ben.tar.gz"), cwd: ada, gzip: true, sync: true }, ["projects"])
@@ -288,6 +288,14 @@ test("the total size of all archives is limited", () => {
 
   expect(openArchive(readFileSync(file), () => true, unpacked)).toHaveLength(1)
   expect(() => openArchive(readFileSync(file), () => true, unpacked)).toThrow("it is too large")
+})
+
+test.each([
+  [{ "week-3/ada/index.ts": "", "week-3/ben.zip": "" }, ["ada", "ben"]],
+  [{ "ada.zip.part": zip({}), "ben.ts.txt": correctLog(), "grades.xlsx": zip({}) }, ["ada", "ben"]],
+  [{ "ada.zip": "", "ben.zip": "", "project_4_2027_final.zip": "" }, ["ada", "ben", "project_4_2027_final"]],
+])("the authors in archive %# are found by more than the form of a name", (files, authors) => {
+  expect(findSubmissions(saveArchive(zip(files))).work.map(formatAuthors)).toEqual(authors)
 })
 
 test("one student's repository is not taken for a class", () => {
