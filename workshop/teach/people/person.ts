@@ -14,6 +14,9 @@ export type Person = Readonly<z.infer<typeof person>>
 
 export const personOf = ({ student, id, email }: Person): Person => ({ student, id, email })
 
+/** The author of a folder or a branch has only a name. */
+export const isNamedByPlatform = ({ id, email }: Person): boolean => id !== null || email !== null
+
 /** Formats a student as `Ada Lovelace (0017)`, which tells two students of one name apart. */
 export function formatPerson({ student, id, email }: Person): string {
   const identifier = id ?? email ?? student

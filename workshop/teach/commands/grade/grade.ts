@@ -125,7 +125,7 @@ function isStudentIn(folder: string): IsStudent {
   return (name) => aliases.includes(name) || roster.named(name).length > 0 || roster.mentionedIn(name).length > 0
 }
 
-/** A source is probably the wrong one if it has no work that we can read, and nothing else from a student. */
+/** The source or the project is probably the wrong one if no work can be read, and nothing else is from a student. */
 function requireWork({ path, projects }: Request, collected: readonly Collected[], isStudent: IsStudent): void {
   const isOfStudent = ({ authors }: Entry): boolean =>
     authors.some(({ student, id }) => id !== null || isStudent(student))

@@ -5,7 +5,7 @@ import { stages } from "../../../course/stages.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { progressLine } from "../../../lib/text/output.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
-import { hasWords } from "../../people/person.ts"
+import { hasWords, isNamedByPlatform } from "../../people/person.ts"
 import { archiveWork, describeNestedRepository, fetchInto, hasProjects, originOf, type Origin } from "./git-origin.ts"
 import { readGitFile, readSubmission } from "./read-submission.ts"
 import { formatAuthors, type FoundWork, type Source } from "./source.ts"
@@ -130,7 +130,7 @@ function hasUnpushedWork(clone: FoundWork, scratch: string): boolean {
 
 function cloneIn({ authors, folder: path }: FoundWork, folder: string): Clone | undefined {
   // What a platform has named, or what was unpacked from an archive, is an upload.
-  const isUpload = authors.some(({ id, email }) => id !== null || email !== null) || dirname(path) !== resolve(folder)
+  const isUpload = authors.some(isNamedByPlatform) || dirname(path) !== resolve(folder)
   const origin = isUpload ? undefined : originOf(path, realpathSync(folder))
   if (!origin) return undefined
 

@@ -3,6 +3,7 @@ import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles, hashOf } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { clip, oneLine } from "../../../lib/text/style.ts"
+import { isNamedByPlatform } from "../../people/person.ts"
 import type { Collection, Entry, ProjectFiles } from "../facts/facts.ts"
 import { readProjects } from "./read-submission.ts"
 import { formatAuthors, type FoundWork, type Source } from "./source.ts"
@@ -28,7 +29,11 @@ export function collect(
   look: Look,
 ): readonly Collected[] {
   const seen = new Set<string>()
-  const all = source.work.flatMap((found) => findingsIn(found, projects, look, seen))
+  const byUpload = source.work.map((found) => findingsIn(found, projects, look, seen))
+
+  // If nobody has these projects, it is the instructor who has made a mistake.
+  const isRightSource = byUpload.flat().some(({ submissions }) => submissions.size > 0)
+  const all = isRightSource ? byUpload.flatMap(withWrongUploadMarked) : byUpload.flat()
 
   return projects.map((stage) => {
     const findings = all.filter((finding) => finding.stage === stage)
@@ -95,6 +100,18 @@ function findingsIn(found: FoundWork, projects: readonly Stage[], look: Look, se
     if (entries.length === 0 && found.branch === undefined) entries.push({ ...toEntry(found, null), ...common })
 
     return { stage, entries, submissions, upload }
+  })
+}
+
+/** A folder may simply not have this week's project yet, but an upload to this week's assignment was meant to. */
+function withWrongUploadMarked(findings: readonly Finding[]): readonly Finding[] {
+  const isWrong = ({ authors, submission }: Entry): boolean => submission === null && authors.some(isNamedByPlatform)
+  if (!findings.every(({ entries }) => entries.every(isWrong))) return findings
+
+  return findings.map((finding) => {
+    const reason = "the upload does not have this project"
+    const submission = unreadableId(finding.stage, [{ reason, evidence: finding.upload?.id ?? "" }])
+    return { ...finding, entries: finding.entries.map((entry) => ({ ...entry, submission, unreadable: reason })) }
   })
 }
 

@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path"
 import { isGiven } from "../../../course/project-files.ts"
-import { countStubs, isWrittenByStudents } from "../../../course/skeletons.ts"
+import { countStubs } from "../../../course/skeletons.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles } from "../../../lib/files.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
@@ -140,7 +140,7 @@ function findMisplaced(
     if (read === null || size > limits.bytesPerFile) continue
 
     const place = resembles === undefined ? namesakeOf(path) : skeleton.find((each) => each === resembles)
-    if (place === undefined || !isWrittenByStudents(place) || place.endsWith(".md")) continue
+    if (place === undefined || isGiven(place)) continue
 
     const bytes = withoutSourceMapLinks(read())
     if (!seen.has(String(bytes))) misplaced.push({ path, place, bytes })
@@ -173,7 +173,7 @@ function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
  * hold for a clone, which has every skeleton from the start, and many other files.
  */
 function unreadableBesideSkeleton(stage: Stage, files: ProjectFiles, upload: UploadContents): readonly Unreadable[] {
-  const own = [...usageOf(stage, files).used].filter(([path]) => isWrittenByStudents(path))
+  const own = [...usageOf(stage, files).used].filter(([path]) => !isGiven(path))
   const isUntouched = own.every(([, bytes]) => isUnchanged(stage, { bytes }))
   const isClone = upload.files.some(({ path }) => posix.basename(path) === "package.json")
   if (!isUntouched || isClone) return []

@@ -1,6 +1,6 @@
 /** Decides which student each author in the facts is, by the roster and by the settings `aliases` and `ignored`. */
 import { formatSome } from "../../../lib/text/style.ts"
-import { foldCase, formatPerson, hasMoodleId, type Person } from "../../people/person.ts"
+import { foldCase, formatPerson, hasMoodleId, isNamedByPlatform, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Facts } from "../facts/facts.ts"
 import type { SettingPath, Settings } from "../settings/settings.ts"
@@ -109,10 +109,10 @@ export class Authors {
   }
 
   /** The students that the name of a folder, a file or a branch points to. */
-  candidatesFor({ student: name, id, email }: Person): readonly Student[] {
-    const isFromPlatform = email !== null || id !== null
-    if (isFromPlatform) return []
+  candidatesFor(author: Person): readonly Student[] {
+    if (isNamedByPlatform(author)) return []
 
+    const name = author.student
     const named = this.#roster.named(name)
     return named.length > 0 || fullName.test(name) ? named : this.#roster.mentionedIn(name)
   }

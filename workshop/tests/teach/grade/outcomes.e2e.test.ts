@@ -50,7 +50,7 @@ test("a project that needs a helper from an earlier one, which was not handed in
 test.each([
   [{ "index.ts": "" }, "is empty"],
   [{ ".git/HEAD": "" }, "was not found"],
-  [{ ...readSkeletons("projects/04"), "work.patch": "+ code" }, "may be in work.patch"],
+  [{ ...readSkeletons(), "work.patch": "+ code" }, "may be in work.patch"],
 ])("upload %# has no work that we can see, which is not the same as none", (files, reason) => {
   expect(collectFrom(makeFolder(files)).unreadable).toContain(reason)
 })
@@ -92,6 +92,18 @@ describe.skipIf(process.platform === "win32")("an upload", () => {
       await expectSuccess(course.command(`${source} 4`), "pending → 0")
     },
   )
+
+  test("to Canvas that has another week's project raises a question", async () => {
+    const course = courseOf("name,id\nada,1\nben,2")
+    const source = makeFolder({
+      "a_1_5_a.zip": zip({ [logFile]: "a" }),
+      "b_2_6_b.zip": zip({ [replicationFile]: "b" }),
+    })
+
+    await expectUsageError(course.command(`${source} 6`), "nothing was collected")
+    await course.collect(source)
+    expect(course.scores()).toEqual(["ada 0", "ben pending"])
+  })
 
   test("is settled by a repaired copy and its time", async () => {
     const course = courseOf("ben", due)
