@@ -16,8 +16,8 @@ import type { Shard } from "../../grade/run/run-missing.ts"
 import { isCourse, openCourse, readRoster } from "../../grade/settings/course-folder.ts"
 import { requireProjects } from "../../grade/settings/settings.ts"
 import { formatProjects, parseStages, type Stage } from "../../../course/stages.ts"
-import { print } from "../../../lib/text/output.ts"
-import { messageOf } from "../../../lib/text/style.ts"
+import { print, progressLine } from "../../../lib/text/output.ts"
+import { count, messageOf } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { requireSandbox } from "../../../test-runner/sandbox/sandbox.ts"
 import { gradeInAutograder, type AutograderOptions } from "./autograder.ts"
@@ -143,7 +143,11 @@ function requireWork({ path, projects }: Request, collected: readonly Collected[
 }
 
 function collectInto(folder: string, { path, projects }: Request, look: Look): void {
-  const collected = collect(look, projects, { source: path, time: look.time })
+  const line = progressLine()
+  const showProgress = (done: number): void => line.show(() => `${done} of ${count(look.work.length, "upload")} read`)
+  const collected = collect(look, projects, { source: path, time: look.time }, showProgress)
+  line.clear()
+
   requireWork({ path, projects }, collected, isStudentIn(folder))
 
   createCourseIfMissing(folder)

@@ -27,9 +27,13 @@ export function collect(
   source: Pick<Source, "work" | "fetched">,
   projects: readonly Stage[],
   look: Look,
+  onProgress?: (uploadsRead: number) => void,
 ): readonly Collected[] {
   const seen = new Set<string>()
-  const byUpload = source.work.map((found) => findingsIn(found, projects, look, seen))
+  const byUpload = source.work.map((found, i) => {
+    onProgress?.(i)
+    return findingsIn(found, projects, look, seen)
+  })
 
   // If nobody has these projects, it is the instructor who has made a mistake.
   const isRightSource = byUpload.flat().some(({ submissions }) => submissions.size > 0)
