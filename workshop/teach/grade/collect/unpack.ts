@@ -95,7 +95,7 @@ function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
 const symbolicLinkType = 0o12
 
 function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[] {
-  const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeName }
+  const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeEntryName }
   const zip = unlessDamaged(() => new AdmZip(bytes, { decoder }))
   addToTotal(unpacked, zip.getEntryCount(), 0)
 
@@ -109,6 +109,15 @@ function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[
     const path = entry.entryName.replaceAll("\\", "/") // some Windows programs write backslashes
     return { path, size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
   })
+}
+
+/** The library makes an entry for each folder in a path, which takes minutes for one with thousands of them. */
+const maxFoldersInPath = 100
+
+function decodeEntryName(bytes: Uint8Array): string {
+  const name = decodeName(bytes)
+  if (name.split("/").length > maxFoldersInPath) throw new Error("a path is too deep")
+  return name
 }
 
 function readEntry(entry: AdmZip.IZipEntry): Buffer {
