@@ -139,7 +139,7 @@ function formatOtherSubmissions(
     .slice(-maxOtherSubmissions)
   if (newer.length === 0) return []
 
-  const lines = newer.map((submission) => `- ${describeOtherSubmission(submission, project, timeZone)}\n`)
+  const lines = newer.map((submission) => `- ${escaped(describeOtherSubmission(submission, project, timeZone))}\n`)
   const introduction = best
     ? "Your best submission counts. These later ones do not:"
     : "These submissions do not count:"

@@ -1,6 +1,6 @@
 /** Formats the scores as tables: `grades.csv` for a spreadsheet, and the files that Canvas and Moodle import. */
 import { formatCsv, type CsvRow } from "../../csv.ts"
-import { hasMoodleId } from "../../people/person.ts"
+import type { Person } from "../../people/person.ts"
 import {
   canvasHeadingFor,
   canvasIdentityColumns,
@@ -9,7 +9,7 @@ import {
   isExcusedInCanvas,
   isFromCanvas,
 } from "../../people/canvas.ts"
-import type { Collection } from "../facts/facts.ts"
+import { moodleAuthorsIn } from "../score/moodle-worksheets.ts"
 import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"
 import { cellOf } from "../score/outcome.ts"
 import type { GradedProject } from "../score/submissions.ts"
@@ -105,22 +105,26 @@ function formatCanvasFile({ roster, rows }: Gradebook, assignments: readonly Can
 
 /**
  * Formats a grading worksheet for each Moodle assignment that was collected, by its file name. Moodle numbers the
- * students anew in each assignment, so the identifiers come from the downloads, and not from the roster. The importer
- * needs the columns "Identifier", "Grade" and "Last modified (grade)":
+ * students anew in each assignment, so the identifiers come from its own worksheet, or else from the downloads. The
+ * importer needs the columns "Identifier", "Grade" and "Last modified (grade)":
  * https://github.com/moodle/moodle/blob/MOODLE_405_STABLE/mod/assign/feedback/offline/importgradeslib.php
  */
-export function formatForMoodle({ projects, rows, authors }: Gradebook): ReadonlyMap<string, string> {
+export function formatForMoodle({ projects, rows, authors, roster }: Gradebook): ReadonlyMap<string, string> {
   const files = new Map<string, string>()
+
+  // An upload may be a team's, but the identifier is that of the student who made it.
+  function uploaderOf(author: Person) {
+    const [student, ...partners] = authors.studentsOf(author) ?? []
+    return partners.length === 0 ? student : roster.identify(author, false)
+  }
 
   for (const assignment of moodleAssignments(projects)) {
     // A student's first id is the one in this assignment. A later download may be that of another one.
     const participants = assignment.flatMap(({ collections }) => collections.flatMap(moodleAuthorsIn)).toReversed()
-    const ids = new Map(
-      participants.flatMap((author) => (authors.studentsOf(author) ?? []).map((student) => [student, author.id])),
-    )
+    const ids = new Map(participants.map((author) => [uploaderOf(author), author.id]))
 
     const lines = rows.flatMap(({ student, projects: scores }): readonly CsvRow[] => {
-      const id = ids.get(student)
+      const id = assignment[0]?.worksheetRowOf(student)?.person.id ?? ids.get(student)
       const parts = scores.filter(({ project }) => assignment.includes(project))
 
       // Moodle would take a sum without an excused project for a low one.
@@ -135,8 +139,6 @@ export function formatForMoodle({ projects, rows, authors }: Gradebook): Readonl
 
   return files
 }
-
-const moodleAuthorsIn = ({ entries }: Collection) => entries.flatMap(({ authors }) => authors).filter(hasMoodleId)
 
 /** Groups the projects by the assignment that they were first collected from. Those of one download share its time. */
 function moodleAssignments(projects: readonly GradedProject[]): readonly (readonly GradedProject[])[] {

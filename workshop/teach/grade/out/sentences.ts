@@ -19,14 +19,26 @@ export function formatOutcome(outcome: Outcome | undefined, points: number): str
 }
 
 /** The outcomes as the summaries list them, with the scored ones divided by how far the work has got. */
-export const states = ["done", "unfinished", "unsafe", "nothing", "by hand", "not due", "excused", "pending"] as const
+export const states = [
+  "done",
+  "unfinished",
+  "unsafe",
+  "nothing",
+  "too late",
+  "by hand",
+  "not due",
+  "excused",
+  "pending",
+] as const
 
 export type State = (typeof states)[number]
 
-export function stateOf({ outcome, best }: ProjectScore): State {
+export function stateOf({ outcome, best, submissions }: ProjectScore): State {
   if (outcome.score === undefined) return outcome.kind
   if (outcome.kind === "set by hand") return "by hand"
-  if (!best || isNotStarted(best.verdict)) return "nothing"
+
+  if (!best) return submissions.some(({ standing }) => standing.kind === "closed") ? "too late" : "nothing"
+  if (isNotStarted(best.verdict)) return "nothing"
   if (best.verdict.tests.some(({ unsafe }) => unsafe)) return "unsafe"
   return isDone(best.verdict) ? "done" : "unfinished"
 }
@@ -110,7 +122,7 @@ export function describeTiming({ arrival, deadline, lateness, standing }: Submis
 /** Tells a student about a submission that does not count. Why one is void may name a classmate, so it is left out. */
 export function describeOtherSubmission(submission: Submission, { points }: GradedProject, timeZone: string): string {
   const { sighting, standing, lateness } = submission
-  const { commit } = sighting.entry
+  const { commit, unreadable } = sighting.entry
   const name =
     commit === null
       ? `The one collected at ${formatTime(sighting.collection.time, timeZone)}`
@@ -127,7 +139,7 @@ export function describeOtherSubmission(submission: Submission, { points }: Grad
     case "closed":
       return `${name} came too late. ${describeTiming(submission, timeZone)}`
     case "void":
-      return `${name} was set aside by your instructor.`
+      return `${name} was set aside by your instructor${unreadable === undefined ? "" : `: ${unreadable}`}.`
   }
 }
 

@@ -11,7 +11,7 @@ import type { Course } from "../settings/course-folder.ts"
 import { defaultPoints, type Settings } from "../settings/settings.ts"
 import { Authors } from "./authors.ts"
 import { Decisions } from "./decisions.ts"
-import { withMoodleTimes } from "./moodle-times.ts"
+import { rowsIn, withMoodleTimes, worksheetFor } from "./moodle-worksheets.ts"
 import { sumOf, type Outcome, type OutOf } from "./outcome.ts"
 import { roundToHundredths } from "./points.ts"
 import { isNotStarted, scoreProject, type ProjectScore } from "./project-score.ts"
@@ -60,12 +60,12 @@ export interface Gradebook {
 export function computeGradebook(course: Course, roster: Roster, stored: Facts): Gradebook {
   const { settings } = course
   const worksheets = [...stored.worksheets, roster.classList]
-  const facts = { ...stored, collections: withMoodleTimes(stored.collections, worksheets, settings) }
+  const facts = { ...stored, worksheets, collections: withMoodleTimes(stored.collections, worksheets, settings) }
 
   const authors = new Authors(roster, settings, facts)
   const decisions = new Decisions(settings, roster, authors, facts)
 
-  const projects = gradedProjects(settings, facts, decisions)
+  const projects = gradedProjects(settings, roster, facts, decisions)
   const exams = gradedExams(facts)
   const isUnknown = (author: Person): boolean => authors.studentsOf(author) === undefined
 
@@ -106,14 +106,25 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
 }
 
 /** A project counts once it has been collected, so nobody has to say which week it is. */
-function gradedProjects(settings: Settings, facts: Facts, decisions: Decisions): readonly GradedProject[] {
+function gradedProjects(
+  settings: Settings,
+  roster: Roster,
+  facts: Facts,
+  decisions: Decisions,
+): readonly GradedProject[] {
   const valid = facts.collections.filter((collection) => decisions.whyCollectionIsVoid(collection) === undefined)
 
   return stages.flatMap((stage) => {
     const own = settings.projects[stage.n]
     const collections = valid.filter(({ project }) => project === stage.n)
     if (!own || collections.length === 0) return []
-    return [{ stage, points: own.points ?? defaultPoints(stage), settings: own, collections }]
+
+    const worksheet = worksheetFor(collections, facts.worksheets)
+    const rows = worksheet ? rowsIn(worksheet, settings.timeZone) : []
+    const inMoodle = new Map(rows.map((row) => [roster.identify(row.person, false), row]))
+
+    const points = own.points ?? defaultPoints(stage)
+    return [{ stage, points, settings: own, collections, worksheetRowOf: (student: Student) => inMoodle.get(student) }]
   })
 }
 

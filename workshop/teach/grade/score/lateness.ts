@@ -20,7 +20,7 @@ export interface Deadline {
  */
 export function deadlineWith(
   { due, closes }: ProjectSettings,
-  extensions: readonly Extension[],
+  extensions: readonly Pick<Extension, "until" | "days">[],
   timeZone: string,
 ): Deadline {
   const usual = due ?? closes

@@ -17,6 +17,7 @@ import {
   type Lateness,
   type Sighting,
 } from "./lateness.ts"
+import type { WorksheetRow } from "./moodle-worksheets.ts"
 import { pointsFor, scoreFor, type Points } from "./points.ts"
 import { haveSameCode } from "./same-code.ts"
 
@@ -27,6 +28,8 @@ export interface GradedProject {
   readonly settings: ProjectSettings
   /** Its collections that are not void, oldest first. */
   readonly collections: readonly Collection[]
+  /** What the worksheet of its assignment in Moodle says about a student, if we have that worksheet. */
+  readonly worksheetRowOf: (student: Student) => WorksheetRow | undefined
 }
 
 /** A sighting, with the students that its authors stand for. */
@@ -97,7 +100,9 @@ export function judgeSubmissions(context: ScoringContext): readonly Submission[]
 }
 
 export function deadlineFor({ course, decisions, project }: ScoringContext, authors: readonly Student[]): Deadline {
-  return deadlineWith(project.settings, decisions.extensionsOf(authors, project.stage.n), course.settings.timeZone)
+  const inMoodle = authors.flatMap((student) => project.worksheetRowOf(student)?.extendedUntil ?? [])
+  const extensions = [...decisions.extensionsOf(authors, project.stage.n), ...inMoodle.map((until) => ({ until }))]
+  return deadlineWith(project.settings, extensions, course.settings.timeZone)
 }
 
 function judgeSubmission(

@@ -11,7 +11,8 @@ import { git } from "../../../lib/git.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectFailure, expectSuccess } from "../../helpers/run-here.ts"
-import { cloneInto, logFile, makeHost, pushTo } from "./repositories.ts"
+import { cloneInto, makeHost, pushTo } from "./repositories.ts"
+import { logFile } from "./uploads.ts"
 
 /** The text of each student's project 4 in a source. */
 function textsIn(source: string): readonly string[] {

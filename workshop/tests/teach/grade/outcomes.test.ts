@@ -2,7 +2,7 @@
 import { expect, test } from "vitest"
 import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
-import { formatForCanvas, formatGrades } from "../../../teach/grade/out/grades-csv.ts"
+import { formatForCanvas, formatForMoodle, formatGrades } from "../../../teach/grade/out/grades-csv.ts"
 import { collection, entry, gradebookOf, gradeTests, person, resultWith, totalsOf } from "../../helpers/course.ts"
 
 const due = "projects: { 4: { due: 2027-02-05 23:59 }, 5: {} }\n"
@@ -78,6 +78,21 @@ test.each([
   const collections = [collection("2027-02-09", [entry(person("Ada", "Participant 1"), "10")])]
 
   expect(totalsOf({ settings: due, roster, collections })).toEqual([total])
+})
+
+test("a worksheet has each student's own identifier, and their extension", () => {
+  const extension = "Extension granted until: Wednesday, 10 February 2027, 11:59 PM"
+  const roster = `Identifier,Full name,Status,Last modified (submission)
+Participant 1,Ada,"Submitted for grading - ${extension}","Sunday, 7 February 2027, 9:00 AM"
+Participant 2,Ben,No submission,-
+Participant 3,Cy,"No submission - ${extension}",-
+Participant 4,Dev,No submission,-`
+  const collections = [collection("2027-02-09", [entry(person("Ada", "Participant 1"), "10")])]
+  const files = formatForMoodle(gradebookOf({ roster, collections, settings: `${due}aliases: { Ada: [Ada, Ben] }` }))
+
+  expect(files.get("moodle-4.csv")).toMatch(
+    /\sParticipant 1,Ada,10,\s+Participant 2,Ben,10,\s+Participant 4,Dev,0,\s+$/,
+  )
 })
 
 test("an old worksheet does not make a later version punctual", () => {

@@ -2,8 +2,7 @@
 import { writeFiles } from "../../../lib/files.ts"
 import { git } from "../../../lib/git.ts"
 import { makeFolder } from "../../helpers/folder.ts"
-
-export const logFile = "projects/04-the-log/index.ts"
+import { logFile } from "./uploads.ts"
 
 /** Commits a text as project 4 on a branch, which is what a push does to a hosted repository. */
 export function pushTo(host: string, branch: string, text: string): void {

@@ -10,7 +10,8 @@ import { childEnvironment, runToEnd } from "../../helpers/clone.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectFailure, expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
-import { cloneInto, logFile, makeHost, pushTo } from "./repositories.ts"
+import { cloneInto, makeHost, pushTo } from "./repositories.ts"
+import { logFile } from "./uploads.ts"
 
 /** A folder in which each student's project passes so many of its ten tests. */
 function download(passing: Readonly<Record<string, number>>, file = logFile): string {

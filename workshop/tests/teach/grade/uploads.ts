@@ -4,7 +4,8 @@ import { parseStages } from "../../../course/stages.ts"
 import { collect } from "../../../teach/grade/collect/collect.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { person } from "../../helpers/course.ts"
-import { logFile } from "./repositories.ts"
+
+export const logFile = "projects/04-the-log/index.ts"
 
 export function zip(files: Readonly<Record<string, string | Buffer>>): Buffer {
   const archive = new AdmZip()

@@ -1,20 +1,34 @@
 /**
- * Takes the times of submissions from Moodle's grading worksheets, since a download has none. A worksheet does not name
- * its time zone, so a time counts only if what Moodle says about lateness agrees with the course's deadline.
+ * Takes times and extensions from Moodle's grading worksheets, since a download has none. A worksheet does not name its
+ * time zone, so a submission's time counts only if what Moodle says about lateness agrees with the deadline.
  */
 import { memoize } from "../../../lib/memoize.ts"
 import { moodleTimeHeading, type ClassList } from "../../people/class-list.ts"
-import { hasMoodleId } from "../../people/person.ts"
+import { hasMoodleId, type Person } from "../../people/person.ts"
 import type { Collection, Entry } from "../facts/facts.ts"
 import type { Settings } from "../settings/settings.ts"
 import { parseTime } from "../settings/times.ts"
 
-interface WorksheetRow {
-  readonly participant: string | null
+export interface WorksheetRow {
+  readonly person: Person
   /** The time of the submission, if the worksheet is in the course's time zone. */
   readonly time: number | undefined
   /** As in `Submitted for grading - 1 day 9 hours late`. */
   readonly status: string
+  readonly extendedUntil: number | undefined
+}
+
+export const moodleAuthorsIn = ({ entries }: Collection): readonly Person[] =>
+  entries.flatMap(({ authors }) => authors).filter(hasMoodleId)
+
+/**
+ * The latest worksheet of the assignment that a project was first collected from. Each has its own participants.
+ * @param collections  those of one project
+ */
+export function worksheetFor(collections: readonly Collection[], rosters: readonly ClassList[]): ClassList | undefined {
+  const authors = collections.map(moodleAuthorsIn).find((all) => all.length > 0) ?? []
+  const ids = new Set(authors.map(({ id }) => id))
+  return rosters.findLast(({ rows }) => rows.some(({ person }) => ids.has(person.id)))
 }
 
 /** @param rosters  every version of the roster that the course has had, oldest first */
@@ -23,7 +37,7 @@ export function withMoodleTimes(
   rosters: readonly ClassList[],
   { projects, timeZone }: Settings,
 ): readonly Collection[] {
-  const rows = rosters.flatMap((roster) => rowsIn(roster, timeZone))
+  const rows = rosters.flatMap((roster) => rowsIn(roster, timeZone)).filter(hasSubmitted)
   const rowsOfProject = memoize((n: number) => {
     const own = collections.filter(({ project }) => project === n)
     return rowsByEntry(own, rows)
@@ -48,7 +62,7 @@ function rowsByEntry(collections: readonly Collection[], rows: readonly Workshee
   // A row is about the first download after its time. Work that is new in a later one needs a later worksheet.
   const rowOf = new Map<Entry, WorksheetRow>()
   for (const row of rows) {
-    const own = sightings.get(row.participant) ?? []
+    const own = sightings.get(row.person.id) ?? []
     const download = own.find(({ time }) => time >= (row.time ?? Infinity))
 
     // Without such a download, the work has been replaced since, or we have misread the time.
@@ -66,13 +80,15 @@ function withTime(entry: Entry, row: WorksheetRow | undefined, due: number | und
   if (!row || due === undefined) return entry
 
   const { time, status } = row
-  if (time !== undefined && agrees(status, time - due)) return { ...entry, time }
+  if (time !== undefined && agrees(status, time - (row.extendedUntil ?? due))) return { ...entry, time }
 
   const seemsLate = isLate(status) || (time ?? due) > due
   return seemsLate ? { ...entry, doubt: entry.doubt ?? "late in Moodle" } : entry
 }
 
 const isLate = (status: string): boolean => /\blate\b/.test(status)
+
+const hasSubmitted = ({ time, status }: WorksheetRow): boolean => time !== undefined || isLate(status)
 
 const minuteMs = 60_000
 const unitsMs = { day: 24 * 60 * minuteMs, hour: 60 * minuteMs, min: minuteMs, sec: 1_000 }
@@ -87,13 +103,18 @@ function agrees(status: string, lateByMs: number): boolean {
   return lateByMs > 0 && statedMs - minuteMs < lateByMs && lateByMs < statedMs + precisionMs
 }
 
-function rowsIn({ heading, rows }: ClassList, timeZone: string): readonly WorksheetRow[] {
-  return rows.flatMap(({ person, cells }) => {
+export function rowsIn({ heading, rows }: ClassList, timeZone: string): readonly WorksheetRow[] {
+  return rows.map(({ person, cells }) => {
     const modified = cells[heading.indexOf(moodleTimeHeading)] ?? ""
     const status = cells[heading.indexOf("Status")] ?? ""
+    const until = /Extension granted until: ([^-]*)/.exec(status)?.[1]?.trim() ?? ""
 
-    const time = parseMoodleTime(modified, timeZone)
-    return time !== undefined || isLate(status) ? [{ participant: person.id, time, status }] : []
+    return {
+      person,
+      status,
+      time: parseMoodleTime(modified, timeZone),
+      extendedUntil: parseMoodleTime(until, timeZone),
+    }
   })
 }
 
