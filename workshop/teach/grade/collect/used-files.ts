@@ -48,13 +48,17 @@ interface Import {
 }
 
 /** An import of types is left out, since the project runs without that file. */
-const importStatement = /^[ \t]*(?:import|export) (?!type )([\w$\s{},*]{0,2000})["']([.#][^"'\n]{0,200})["']/gm
+const importStatement =
+  /(?:^[ \t]*(?:import|export)\b(?! type )([\w$\s{},*]{0,2000})|await import\()["']([.#][^"'\n]{0,200})["']/gm
+
+const comment = /(?<=^|\s)(\/\/.*|\/\*[^]*?(\*\/|$))/g
 
 const importedName = /(?<=[{,]\s{0,20})(?!type )\w+/g
 
 /** Lists what a file imports from `projects/`. Any other import is a mistake in the code, which the run reports. */
 function importsIn(importer: string, text: string): readonly Import[] {
-  const imports = [...text.matchAll(importStatement)].map(([, clause = "", specifier = ""]): Import => {
+  const code = text.replace(comment, "")
+  const imports = [...code.matchAll(importStatement)].map(([, clause = "", specifier = ""]): Import => {
     const project = stages.find(({ name }) => specifier === `#${name}`)
     const path = specifier.startsWith(".") ? posix.join(posix.dirname(importer), specifier) : specifier
     return { path: project ? indexOf(project) : path, names: clause.match(importedName) ?? [] }

@@ -33,11 +33,11 @@ function openSubmissions(gradebook: Gradebook): readonly StudentsSubmission[] {
   return allScores(gradebook).flatMap((whose) => whose.score.open.map((submission) => ({ ...submission, ...whose })))
 }
 
+const waitsFor = ({ outcome }: ProjectScore) => (outcome.kind === "pending" ? outcome.waitsFor : undefined)
+
 /** While a run is missing, its result may yet make a decision unnecessary. */
 function undecided(gradebook: Gradebook): readonly StudentsSubmission[] {
-  return openSubmissions(gradebook).filter(
-    ({ score: { outcome } }) => outcome.kind === "pending" && outcome.waitsFor === "decision",
-  )
+  return openSubmissions(gradebook).filter(({ score }) => waitsFor(score) === "decision")
 }
 
 const describeWhose = ({ student, score }: Pick<StudentsSubmission, "student" | "score">): string =>
@@ -49,6 +49,7 @@ const quoteStudent = ({ student, id, email }: Student): string => JSON.stringify
 export function openQuestions(gradebook: Gradebook, problems: readonly RunProblem[]): readonly OpenQuestion[] {
   const questions = [
     aboutUnknownAuthors(gradebook),
+    aboutUncollected(gradebook),
     aboutUnreadable(gradebook),
     aboutDoubts(gradebook),
     ...describeProblems(gradebook, problems),
@@ -59,9 +60,7 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
 }
 
 export function aboutUnknownAuthors(gradebook: Gradebook): OpenQuestion {
-  const waiting = allScores(gradebook).filter(
-    ({ score }) => score.outcome.kind === "pending" && score.open.length === 0,
-  )
+  const waiting = allScores(gradebook).filter(({ score }) => waitsFor(score) === "decision" && score.open.length === 0)
   const names = [...new Set(waiting.map(({ student }) => formatPerson(student)))]
   const effect =
     names.length > 0 ? ` Until then, there is no score for ${formatSome(names)}, whose work it could be.` : ""
@@ -69,6 +68,14 @@ export function aboutUnknownAuthors(gradebook: Gradebook): OpenQuestion {
   return {
     text: `The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or copy these names to "aliases" or "ignored" in course.yaml.${effect}`,
     cases: gradebook.unknownAuthors.map((author) => JSON.stringify(formatPerson(author))),
+  }
+}
+
+function aboutUncollected(gradebook: Gradebook): OpenQuestion {
+  const waiting = allScores(gradebook).filter(({ score }) => waitsFor(score) === "download")
+  return {
+    text: "Moodle's worksheet has a submission by these students, but no download had their work. Collect a new download, or set their scores by hand.",
+    cases: waiting.map(describeWhose),
   }
 }
 

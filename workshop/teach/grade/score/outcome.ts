@@ -13,8 +13,8 @@ export type Outcome =
   /** No work has come, but the project has not been collected since the student's deadline. */
   | { readonly kind: "not due"; readonly score?: undefined; readonly due: number }
   | { readonly kind: "excused"; readonly score?: undefined; readonly reason: string }
-  /** Something that could raise the score has not run yet, or needs the instructor. */
-  | { readonly kind: "pending"; readonly score?: undefined; readonly waitsFor: "run" | "decision" }
+  /** Something that could raise the score has not been downloaded or run yet, or needs the instructor. */
+  | { readonly kind: "pending"; readonly score?: undefined; readonly waitsFor: "download" | "run" | "decision" }
 
 /** An outcome, and the points that it is out of. */
 export interface OutOf {

@@ -57,6 +57,9 @@ export function scoreProject(context: ScoringContext, unclaimed: "names them" | 
     const mayOwnUnclaimed = unclaimed === "names them" || (unclaimed === "anybody's" && isAbsent)
     if (open.length > 0 || mayOwnUnclaimed) return { kind: "pending", waitsFor: "decision" }
 
+    const isInMoodle = project.worksheetRowOf(student)?.time !== undefined
+    if (isInMoodle && submissions.length === 0) return { kind: "pending", waitsFor: "download" }
+
     const due = deadline.due ?? deadline.closes
     if (isAbsent && due !== undefined && !hasLookedSince(context, due)) return { kind: "not due", due }
 

@@ -50,6 +50,7 @@ test("a project that needs a helper from an earlier one, which was not handed in
 test.each([
   [{ "index.ts": "" }, "is empty"],
   [{ "deep.zip": zip({ ["a/".repeat(200) + logFile]: "" }) }, "cannot be read"],
+  [{ "index.ts": 'import {\n  a, // first\n} from "./helper.ts"' }, "helper.ts is needed"],
   [{ ".git/HEAD": "" }, "was not found"],
   [{ ...readSkeletons(), "work.patch": "+ code" }, "may be in work.patch"],
 ])("upload %# has no work that we can see, which is not the same as none", (files, reason) => {

@@ -80,13 +80,14 @@ test.each([
   expect(totalsOf({ settings: due, roster, collections })).toEqual([total])
 })
 
-test("a worksheet has each student's own identifier, and their extension", () => {
+test("a worksheet has each student's own identifier, their extension, and whether they have handed in", () => {
   const extension = "Extension granted until: Wednesday, 10 February 2027, 11:59 PM"
   const roster = `Identifier,Full name,Status,Last modified (submission)
 Participant 1,Ada,"Submitted for grading - ${extension}","Sunday, 7 February 2027, 9:00 AM"
 Participant 2,Ben,No submission,-
 Participant 3,Cy,"No submission - ${extension}",-
-Participant 4,Dev,No submission,-`
+Participant 4,Dev,No submission,-
+Participant 5,Eve,Submitted for grading,"Friday, 5 February 2027, 9:00 AM"`
   const collections = [collection("2027-02-09", [entry(person("Ada", "Participant 1"), "10")])]
   const files = formatForMoodle(gradebookOf({ roster, collections, settings: `${due}aliases: { Ada: [Ada, Ben] }` }))
 
