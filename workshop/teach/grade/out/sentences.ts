@@ -61,8 +61,9 @@ export function describeOutcome(score: ProjectScore, timeZone: string): string |
       return `Nothing${hasHandedIn ? " that counts" : ""} was handed in for project ${project.stage.n}.`
     }
     case "pending": {
-      if (outcome.waitsFor === "download")
+      if (outcome.waitsFor === "download") {
         return "There is no score yet, because the work in Moodle has not been collected."
+      }
 
       const reasons = open.length > 0 ? new Set(open.map(describeUndecided)) : ["some work has no known author"]
       return `There is no score yet, because ${[...reasons].join(", and ")}.`
