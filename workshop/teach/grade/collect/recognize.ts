@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path"
 import { languages } from "../../../course/project-files.ts"
-import { readSkeletons } from "../../../course/skeletons.ts"
+import { readSkeletons, withUnixLines } from "../../../course/skeletons.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { fileIn, skeletonIn } from "../../../test-runner/progress/language.ts"
@@ -40,7 +40,11 @@ export const skeletonFilesOf = memoize((stage: Stage): readonly SkeletonFile[] =
   return [...texts].map(([path, text]) => ({ path, text, names: namesIn(path.endsWith(".md") ? "" : text) }))
 })
 
-export const isSameText = (a: string, b: string): boolean => a.replaceAll("\r\n", "\n") === b.replaceAll("\r\n", "\n")
+/** Whether a file is still one of the skeleton's, whatever it is called. */
+export function isUnchanged(stage: Stage, bytes: Buffer): boolean {
+  const text = withUnixLines(String(bytes))
+  return skeletonFilesOf(stage).some((file) => withUnixLines(file.text) === text)
+}
 
 /** Returns the path of the skeleton's file that a text is a version of, if it has most of that file's names. */
 export function recognize(path: string, text: string): string | undefined {

@@ -12,7 +12,7 @@ import { limits } from "../../../test-runner/sandbox/graded-files.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
 import { copiesOf, isForOurCode } from "./project-folders.ts"
 import { withoutSourceMapLinks } from "./read-submission.ts"
-import { isSameText, recognize, skeletonFilesOf } from "./recognize.ts"
+import { isUnchanged, recognize, skeletonFilesOf } from "./recognize.ts"
 import type { UploadContents } from "./upload-contents.ts"
 import type { Unreadable } from "./upload.ts"
 import { indexOf, isIn, usageOf } from "./used-files.ts"
@@ -50,7 +50,7 @@ export function versionsOf(
   const isEmpty = (place: string): boolean => [first, ...others].every((files) => !files.has(place))
   const isOnlyFor = (place: string): boolean => misplaced.filter((file) => file.place === place).length === 1
   const moved = misplaced.filter(({ place }) => isEmpty(place) && isOnlyFor(place))
-  const rivals = misplaced.filter((file) => !moved.includes(file) && !isUnchanged(stage, file))
+  const rivals = misplaced.filter((file) => !moved.includes(file) && !isUnchanged(stage, file.bytes))
 
   const isAbsent = parents.length === 0 && misplaced.length === 0 && !first.has(indexOf(stage))
   if (isAbsent) return { versions: [], unreadable: unreadableWithoutProject(upload), remarks: [] }
@@ -97,9 +97,6 @@ function withRestOfSkeleton(stage: Stage, files: ProjectFiles): ProjectFiles {
   )
   return new Map([...rest.map(({ path, text }) => [path, Buffer.from(text)] as const), ...files])
 }
-
-const isUnchanged = (stage: Stage, { bytes }: Pick<MisplacedFile, "bytes">): boolean =>
-  skeletonFilesOf(stage).some(({ text }) => isSameText(text, String(bytes)))
 
 const describeMisplaced = ({ path, place }: MisplacedFile): string =>
   `${path} looks like a version of ${place}, but is not in its place`
@@ -174,7 +171,7 @@ function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
  */
 function unreadableBesideSkeleton(stage: Stage, files: ProjectFiles, upload: UploadContents): readonly Unreadable[] {
   const own = [...usageOf(stage, files).used].filter(([path]) => !isGiven(path))
-  const isUntouched = own.every(([, bytes]) => isUnchanged(stage, { bytes }))
+  const isUntouched = own.every(([, bytes]) => isUnchanged(stage, bytes))
   const isClone = upload.files.some(({ path }) => posix.basename(path) === "package.json")
   if (!isUntouched || isClone) return []
 

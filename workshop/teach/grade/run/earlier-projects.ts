@@ -22,7 +22,7 @@ import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { badPathCodes } from "../collect/unpack.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
 import { NeedsTrust, type OwnEarlierProjects, type SubmissionGrader } from "./submission-grader.ts"
-import { requiredAndOptionalIn, toTestRecords } from "./test-records.ts"
+import { earnsPoints, requiredAndOptionalIn, toTestRecords } from "./test-records.ts"
 
 /** One run of a whole suite. Verdicts from different runs are never mixed, since no program would have earned them. */
 export interface ChosenRun {
@@ -154,7 +154,7 @@ function isBetter(stage: Stage, run: ChosenRun, best: ChosenRun): boolean {
 
 function earnedIn(stage: Stage, { tests }: ChosenRun): { readonly requiredShare: number; readonly points: number } {
   const records = toTestRecords(stage, tests)
-  const earning = records.filter(({ passed, isTrivialPass }) => passed && !isTrivialPass)
+  const earning = records.filter(earnsPoints)
   const share = pointsOf(requiredAndOptionalIn(earning).required) / pointsOf(requiredAndOptionalIn(records).required)
 
   const isCapped = records.some(({ isSafety, passed }) => isSafety && !passed)

@@ -3,7 +3,7 @@
  * not give last week's work to this week's members. The members that an alias first had in a project are therefore kept
  * as a fact, and only an alias that names the project overrides them.
  */
-import { foldCase, type Person } from "../../people/person.ts"
+import { foldCase, isNamedByPlatform, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Membership } from "../facts/facts.ts"
 import type { SettingPath, Settings } from "../settings/settings.ts"
@@ -99,8 +99,7 @@ export class Aliases {
     if (student) return [student]
 
     // A roster that was made from the names of folders is often replaced by a proper one.
-    const hasOnlyName = member.id === null && member.email === null
-    const candidates = hasOnlyName ? this.#roster.mentionedIn(member.student) : []
+    const candidates = isNamedByPlatform(member) ? [] : this.#roster.mentionedIn(member.student)
     return candidates.length === 1 ? candidates : []
   }
 

@@ -73,8 +73,9 @@ export class Decisions {
   }
 
   readonly whyCollectionIsVoid = memoize((look: Collection): string | undefined => {
-    const same = this.#facts.collections.filter((other) => other.id === look.id || isRepeatedBy(other, look))
-    return this.#void.find(({ collection }) => same.some(({ id }) => id === collection))?.reason
+    const isRepeatOf = (id: string | undefined): boolean =>
+      this.#facts.collections.some((old) => old.id === id && isRepeatedBy(old, look))
+    return this.#void.find(({ collection }) => collection === look.id || isRepeatOf(collection))?.reason
   })
 
   voidSubmissionsOf(student: Student): readonly { readonly submission: string; readonly reason: string }[] {

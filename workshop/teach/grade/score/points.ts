@@ -1,6 +1,6 @@
 /** Turns the verdicts of a project's tests into a share of its points. */
 import { pointsOf } from "../../../course/required.ts"
-import { requiredAndOptionalIn } from "../run/test-records.ts"
+import { earnsPoints, requiredAndOptionalIn } from "../run/test-records.ts"
 import type { Settings } from "../settings/settings.ts"
 import type { TestRecord } from "../facts/test-record.ts"
 
@@ -33,8 +33,6 @@ export function pointsFor(
 
   return { share: Math.min(share, most), cap: { percent: unsafeCapPercent, shareWithout: share } }
 }
-
-export const earnsPoints = ({ passed, isTrivialPass }: TestRecord): boolean => passed && !isTrivialPass
 
 export function shareEarned(tests: readonly TestRecord[]): number {
   const earned = pointsOf(tests.filter(earnsPoints))

@@ -5,7 +5,7 @@
  */
 import { isForwarder, isGiven } from "../../../course/project-files.ts"
 import type { Stage } from "../../../course/stages.ts"
-import { isSameText, skeletonFilesOf } from "../collect/recognize.ts"
+import { isUnchanged } from "../collect/recognize.ts"
 import { usageOf } from "../collect/used-files.ts"
 import type { Facts, ProjectFiles } from "../facts/facts.ts"
 
@@ -24,8 +24,7 @@ export function haveSameCode({ filesOf }: Facts, stage: Stage, a: string, b: str
 function codeIn(files: ProjectFiles, stage: Stage): string {
   const texts = [...usageOf(stage, files).used].flatMap(([path, bytes]) => {
     const text = String(bytes)
-    const isUnchanged = skeletonFilesOf(stage).some((file) => isSameText(file.text, text))
-    const isOwn = !isGiven(path) && !isUnchanged && !isForwarder(text)
+    const isOwn = !isGiven(path) && !isUnchanged(stage, bytes) && !isForwarder(text)
 
     return isOwn ? text.replace(path.endsWith(".py") ? layoutInPython : layout, "") : []
   })
