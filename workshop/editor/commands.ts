@@ -34,7 +34,7 @@ export const looksLikeCommand = (text: string): boolean => /^(npx|npm) \w/.test(
 
 /** The options that the editor understands, by command. With any other, a command needs a terminal. */
 const knownOptions: Readonly<Record<string, readonly string[]>> = {
-  test: ["watch", "seed", "on"],
+  test: ["watch", "seed", "on", "test"],
   search: ["servers", "seed", "schedules"],
   simulate: ["servers", "seed", "seconds", "faults"],
 }
@@ -98,7 +98,8 @@ function commandOf(
   }
 }
 
-function testCommand(project: number, target: string, options: ReadonlyMap<string, string>): Command | undefined {
+function testCommand(project: number, argument: string, options: ReadonlyMap<string, string>): Command | undefined {
+  const target = options.get("test") ?? argument
   const only = target === String(project) ? [] : [target]
   const on = options.get("on") === "reference" ? "reference" : "mine"
   const seed = options.has("seed") ? Number(options.get("seed")) : null

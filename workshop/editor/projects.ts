@@ -59,3 +59,13 @@ export function isEditable(path: string): boolean {
   const isOrdinaryPath = path.split("/").every((name) => /^\w[\w .-]*$/.test(name))
   return isInEditor(path) && isOrdinaryPath && !isProvided
 }
+
+/** The pages that the editor shows in frames have paths relative to the front page, without `index.html`. */
+export const labPath = "lab/"
+export const gamePath = "lab/play.html"
+export const pageOfDocument = (file: string): string => file.replace(/README\.md$/, "").replace(/\.md$/, ".html")
+
+/** The project whose lesson this page is a part of. A project's other pages, such as its hints, are not. */
+export function lessonStageOf(path: string): Stage | undefined {
+  return /^projects\/[^/]+\/((roll-call|edge-cases)\.html)?$/.test(path) ? stageOfFile(path) : undefined
+}

@@ -21,21 +21,52 @@ export type Task =
 export interface TaskResults {
   /** `null` if a later run has replaced this one. */
   readonly watch: Verdict | null
-  readonly print: null
+  /** `null` for a command that judges nothing, such as `hint`. */
+  readonly print: Finding | null
   readonly scene: Scene
   readonly page: unknown
+}
+
+/** What the page has downloaded for its workers, which never use the network themselves. */
+export interface WorkerTools {
+  /** esbuild, as a `WebAssembly.Module`. */
+  readonly compiler: object
+  /** The `blob:` URL of the script that has the suites. */
+  readonly suites: string
 }
 
 export interface WorkerRequest {
   readonly id: number
   readonly task: Task
+  readonly tools: WorkerTools
   /** The files that the student has changed, and those that earlier tasks have saved in `.workshop/`. */
   readonly files: Texts
 }
 
 /** What a task reports while it runs. */
 export type Progress =
-  { readonly kind: "verdict"; readonly verdict: Verdict } | { readonly kind: "printed"; readonly text: string }
+  | { readonly kind: "running"; readonly decided: number; readonly total: number }
+  /** A part of the command's own report, with a terminal's escape codes. */
+  | { readonly kind: "output"; readonly text: string }
+  /** What the student's code has passed to `console.log`. */
+  | { readonly kind: "printed"; readonly text: string }
+
+/** What a search, a simulation or a run of some tests has come to. */
+export interface Finding {
+  readonly passes: boolean
+  readonly title: string
+  /** What has gone wrong, if the command has found a bug. */
+  readonly violation?: string | undefined
+  /** The name of the scene with the counterexample, if the lab can show it. */
+  readonly scene?: string | undefined
+}
+
+/** What the student's code has printed in one test, or during one command. */
+export interface Printed {
+  readonly title: string
+  readonly lines: readonly string[]
+  readonly leftOut: number
+}
 
 export type WorkerReport =
   | { readonly kind: "heartbeat" }
@@ -45,23 +76,24 @@ export type WorkerReport =
   /** `isExpected` is false for a fault of the editor's own. */
   | { readonly kind: "failed"; readonly id: number; readonly message: string; readonly isExpected: boolean }
 
-/** What is known so far about one run of a project's tests. */
+/** The result of one run of a project's tests. */
 export interface Verdict {
-  readonly isOver: boolean
   /** Such as `12 of 40 tests`. */
   readonly summary: string
   readonly groups: readonly { readonly id: string; readonly tests: readonly TestStatus[] }[]
-  /** The failure to fix next. Until the run is over, a clearer one may replace it. */
+  /** The failure to fix next. */
   readonly failure: ShownFailure | undefined
   /** The first test that was stopped by the clock, and so has neither passed nor failed. */
   readonly undecided:
     { readonly id: string; readonly summary: string; readonly location: Location | undefined } | undefined
-  /** Whether the run is over, and every required test has passed. */
+  /** Whether every required test has passed. */
   readonly isDone: boolean
   /** The projects whose required tests have passed on their present files. */
   readonly doneProjects: readonly number[]
   /** Whose code the tests have used, and any warnings. The texts may have a terminal's colours. */
   readonly notes: readonly string[]
+  /** The test that `failure` is about comes first. */
+  readonly printed: readonly Printed[]
 }
 
 export interface TestStatus {
@@ -82,8 +114,6 @@ export interface ShownFailure {
   /** Whether the test passes with the reference solutions in place of the student's earlier projects. */
   readonly passesOnReference: boolean
   readonly hints: readonly Hint[]
-  /** What the student's code printed in this test. */
-  readonly printed: readonly string[]
   readonly hasRunForLab: boolean
   /** Set if this failure would give away the result of an experiment. */
   readonly experiment: Experiment | undefined
@@ -111,9 +141,29 @@ export interface TypesRequest {
 }
 
 export interface TypesAnswers {
-  readonly problems: readonly (TypeProblem & { readonly from: number; readonly to: number })[]
+  readonly problems: readonly (TypeProblem & TextRange & { readonly isSyntaxError: boolean })[]
   /** A completion with a lower `rank` is more likely. */
   readonly completions: readonly { readonly label: string; readonly rank: number }[]
-  /** The type and the doc comment of the name at this offset. */
-  readonly description: { readonly signature: string; readonly comment: string } | null
+  readonly description: Description | null
+}
+
+/** Two offsets in a file's text. */
+interface TextRange {
+  readonly from: number
+  readonly to: number
+}
+
+export interface Position {
+  readonly file: string
+  readonly offset: number
+}
+
+/** What is known about the name in this range. */
+export interface Description extends TextRange {
+  /** This and `comment` are empty for the name of a type, since its declaration says it all. */
+  readonly signature: string
+  readonly comment: string
+  /** The declaration of the name's type, and of the types that it is made of. */
+  readonly types: readonly string[]
+  readonly definition: Position | undefined
 }

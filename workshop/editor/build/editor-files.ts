@@ -1,20 +1,23 @@
 /** Builds the folder `editor/` of the website, in which a visitor writes projects 3 to 7 with nothing installed. */
 import { join } from "node:path"
-import { readBytes } from "#host/files"
+import { readBytes, readText } from "#host/files"
 import { anchorOf } from "../../pages/book/markdown.ts"
 import { cloneCommands } from "../../pages/book/repository.ts"
 import { hashFiles, inFolder, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { pageFiles } from "../../pages/shared/page-files.ts"
+import { gamePath, labPath, lessonStageOf, pageOfDocument } from "../projects.ts"
 import type { Texts } from "../protocol.ts"
 import { courseFiles, editorExamples, editorPages, editorSkeletons } from "./course-files.ts"
-import { suiteScripts, typesScript, workerScript } from "./worker-scripts.ts"
+import { suitesScript, typesScript, workerScript } from "./worker-scripts.ts"
 
 export interface Heading {
   readonly title: string
   readonly line: number
   readonly anchor: string
 }
+
+export type WorkerFile = "worker.js" | "suites.js" | "esbuild.wasm" | "types-worker.js"
 
 /** The data embedded in the editor's page. */
 export interface EditorData {
@@ -27,6 +30,12 @@ export interface EditorData {
    * release never talks to a worker of another version.
    */
   readonly workerFolder: string
+  /** The number of bytes in each file of that folder, which a server that compresses them does not reveal. */
+  readonly sizes: Readonly<Record<string, number>>
+  /** The paths of the lab, the game and the lessons, in the order in which the page loads them. */
+  readonly framedPages: readonly string[]
+  /** The stylesheet that the page adds to a lesson. */
+  readonly lessonStyles: string
   /** Whether `workshop book` serves the page. Its reader then also has the projects in a clone. */
   readonly isInClone: boolean
   /** The commands that clone the course's repository, if its URL is known. */
@@ -39,24 +48,33 @@ const editorPage = {
   description: "Implement the Raft consensus algorithm step by step, with tests and a fuzzer, and nothing to install.",
   folder: join(root, "workshop/editor/page"),
   stylesheet: "editor.css",
+  moreStylesheets: ["layout.css", "code/code.css", "views/results.css"],
   hasFrame: false,
+  runsStudentCode: true,
 }
 
 export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">): Promise<Files> {
-  const scripts = await Promise.all([typesScript(), suiteScripts(), courseFiles().then(workerScript)])
-  const workers: Files = new Map(scripts.flatMap((files) => [...files]))
-  workers.set("esbuild.wasm", readBytes(join(root, "node_modules/esbuild-wasm/esbuild.wasm")))
+  const [types, suites, worker] = await Promise.all([typesScript(), suitesScript(), courseFiles().then(workerScript)])
+  const workers = new Map<WorkerFile, string | Uint8Array>([
+    ["worker.js", worker],
+    ["suites.js", suites],
+    ["esbuild.wasm", readBytes(join(root, "node_modules/esbuild-wasm/esbuild.wasm"))],
+    ["types-worker.js", types],
+  ])
+  const lessons = Object.keys(editorPages()).map(pageOfDocument).filter(lessonStageOf)
 
   const data: EditorData = {
     skeletons: { ...editorSkeletons(), ...editorExamples() },
     headings: Object.fromEntries(Object.entries(editorPages()).map(([path, text]) => [path, headingsOf(text)])),
     workerFolder: hashFiles(workers).slice(0, 12),
+    sizes: Object.fromEntries([...workers].map(([name, content]) => [name, Buffer.byteLength(content)])),
+    framedPages: [labPath, gamePath, ...lessons],
+    lessonStyles: readText(join(editorPage.folder, "lesson.css")),
     isInClone,
     cloneCommands: cloneCommands(),
   }
 
   const page = await pageFiles(editorPage, data)
-  page.set("lesson.css", readBytes(join(editorPage.folder, "lesson.css")))
   return inFolder("editor", [...page, ...inFolder(data.workerFolder, workers)])
 }
 

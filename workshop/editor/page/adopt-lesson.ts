@@ -1,40 +1,38 @@
 /**
- * Adapts a page of the book that is shown beside the code. Its commands become buttons, and its links to source files,
- * the lab and the game stay in the editor. So a lesson has one text, whether or not its reader has a terminal.
+ * Adapts a page of the book that is shown beside the code. Its commands become buttons, so a lesson has one text,
+ * whether or not its reader has a terminal.
  */
-import type { Stage } from "../../course/stages.ts"
-import { looksLikeCommand, parseCommand } from "../commands.ts"
-import { stageOfFile } from "../projects.ts"
+import { describeAction, describeCommand } from "../command-names.ts"
+import { looksLikeCommand, parseCommand, type Command } from "../commands.ts"
+import { lessonStageOf } from "../projects.ts"
+import { data } from "./data.ts"
 import { bookmarkPath, type EditorSession } from "./editor-session.ts"
-
-/** The front page's URL. */
-export const siteRoot = new URL("../", location.href).href
+import { pathOf, siteRoot } from "./loading/frames.ts"
 
 /** This takes the place of the page's link to the editor. */
-const howToRead =
-  "Here, your code is saved and tested as you type. Where the lesson gives a command with a ▶, click it to run it."
+const howToRead = "Here, your code is saved and tested as you type. A button with a ▶ runs one of the course's tools."
+
+const prompt = "$ "
 
 export function adoptLesson(page: Document, session: EditorSession): void {
-  addStylesheet(page)
-
   const content = page.querySelector<HTMLElement>(".vp-doc")
-  if (!content || content.dataset["adopted"] === page.location.pathname) return
-  content.dataset["adopted"] = page.location.pathname
+  if (!content || content.dataset["adopted"] === "true") return
+  content.dataset["adopted"] = "true"
 
+  page.head.append(Object.assign(page.createElement("style"), { textContent: data.lessonStyles }))
   content.querySelector(".editor-link")?.replaceChildren(howToRead)
 
-  for (const block of content.querySelectorAll("div.language-console")) addButtonsAbove(block, session)
-  for (const code of content.querySelectorAll(":not(pre, a) > code")) adoptInlineCommand(code, session)
+  for (const block of content.querySelectorAll("div.language-console")) adoptCommandBlock(block, session)
+  for (const code of content.querySelectorAll(":not(pre) > code")) adoptInlineCommand(code, session)
 
   // The book's router leaves a link alone if it has a target. A picture creates its link later, so it already has one.
   for (const link of content.querySelectorAll<HTMLAnchorElement>('a:not([href^="#"])')) link.target = "_blank"
-  content.onclick = (event) => followLink(event, session)
   page.onscroll = () => saveBookmark(page, session)
 }
 
 /** Remembers the section that the student is reading, so that the lesson opens there next time. */
 function saveBookmark(page: Document, { work }: EditorSession): void {
-  const path = page.location.href.slice(siteRoot.length).replace(/#.*/, "")
+  const path = pathOf(page.location.href.slice(siteRoot.length))
   const stage = lessonStageOf(path)
   if (!stage) return
 
@@ -46,95 +44,43 @@ function saveBookmark(page: Document, { work }: EditorSession): void {
   if (work.text(bookmarkPath(stage)) !== bookmark) work.write(bookmarkPath(stage), bookmark)
 }
 
-/** The project whose lesson this page is. A project's other pages, such as its hints, are not lessons. */
-function lessonStageOf(path: string): Stage | undefined {
-  return /^projects\/[^/]+\/(index\.html|roll-call\.html)?$/.test(path) ? stageOfFile(path) : undefined
-}
-
-function addStylesheet(page: Document): void {
-  const href = new URL("lesson.css", location.href).href
-  if (page.querySelector(`link[href="${href}"]`)) return
-
-  const link = Object.assign(page.createElement("link"), { rel: "stylesheet", href })
-  link.onload = () => page.getElementById(decodeURIComponent(page.location.hash.slice(1)))?.scrollIntoView()
-  page.head.append(link)
-}
-
-function createButton(page: Document, commandText: string, session: EditorSession): HTMLElement | undefined {
-  const command = parseCommand(commandText)
-  if (!command) return undefined
-
-  const button = Object.assign(page.createElement("button"), { className: "run-command" })
-  button.onclick = () => void session.run(command, commandText)
+function createButton(label: string, command: Command, session: EditorSession): HTMLElement {
+  const button = Object.assign(document.createElement("button"), { className: "run-command", textContent: label })
+  button.onclick = () => void session.run(command)
   return button
 }
 
-const createNote = (page: Document, text: string): HTMLElement =>
-  Object.assign(page.createElement("span"), { className: "needs-terminal", textContent: text })
+const createNote = (text: string): HTMLElement =>
+  Object.assign(document.createElement("span"), { className: "needs-terminal", textContent: text })
 
-function addButtonsAbove(block: Element, session: EditorSession): void {
-  const page = block.ownerDocument
-  const lines = block.querySelector("code")?.textContent.split("\n") ?? []
-  const commands = lines.filter((line) => line.startsWith("$ ")).map((line) => line.slice("$ ".length))
-  if (commands.length === 0) return
+/** Replaces the block's commands with buttons above it. What remains is an example of their output. */
+function adoptCommandBlock(block: Element, session: EditorSession): void {
+  const bar = Object.assign(document.createElement("div"), { className: "command-bar" })
+  const typedLines = () => [...block.querySelectorAll(".line")].filter((line) => line.textContent.startsWith(prompt))
+  if (typedLines().length === 0) return
 
-  const bar = Object.assign(page.createElement("div"), { className: "command-bar" })
-  for (const text of commands) {
-    const button = createButton(page, text, session)
-    if (button) button.textContent = labelFor(text)
-    if (button) bar.append(button)
-  }
+  for (const line of typedLines()) {
+    const command = parseCommand(line.textContent.slice(prompt.length))
+    if (!command) continue
 
-  if (bar.children.length < commands.length) {
-    bar.append(createNote(page, "This needs a terminal. To try it, download your work into a clone."))
+    bar.append(createButton(describeAction(command), command, session))
+    line.nextSibling?.remove() // the line break
+    line.remove()
   }
   block.before(bar)
-}
 
-function labelFor(commandText: string): string {
-  const { kind } = parseCommand(commandText) ?? {}
-  if (kind === "watch") return "Show the tests"
-  if (kind === "example") return "Run this example"
-  return commandText.replace("npx workshop", "Run")
+  const needsTerminal = typedLines().length > 0
+  if (needsTerminal) bar.append(createNote("This needs a terminal. To try it, download your work into a clone."))
+  else if (block.querySelector(".line")) block.querySelector(".lang")?.replaceChildren("example output")
+  else block.remove()
 }
 
 function adoptInlineCommand(code: Element, session: EditorSession): void {
-  const text = code.textContent
-  if (!looksLikeCommand(text)) return
+  if (!looksLikeCommand(code.textContent)) return
 
-  const button = createButton(code.ownerDocument, text, session)
-  if (button) {
-    code.replaceWith(button)
-    button.append(code)
-  } else {
-    code.after(createNote(code.ownerDocument, " (needs a terminal)"))
-  }
-}
+  const command = parseCommand(code.textContent)
+  const element = code.closest("a") ?? code // the book makes a link of a command that opens the game
 
-/** A link that the editor has no place for opens a new tab, so that the lesson stays where it is. */
-function followLink(event: MouseEvent, session: EditorSession): void {
-  // `instanceof` would not work, because the element belongs to another window.
-  const link = (event.target as Element).closest("a")
-  const href = link?.getAttribute("href")
-  if (!link || !href || href.startsWith("#") || event.ctrlKey || event.metaKey) return
-
-  const url = new URL(href, link.baseURI).href
-  const isShown = url.startsWith(siteRoot) && showInEditor(url.slice(siteRoot.length), session)
-  if (isShown) event.preventDefault()
-}
-
-/** @returns false if the editor has no place for this address, which is relative to the front page */
-export function showInEditor(address: string, session: EditorSession): boolean {
-  const [path = ""] = address.split("#")
-  const source = /^docs\/source\/(.*)\.html$/.exec(path)?.[1]
-  const lessonStage = lessonStageOf(path)
-
-  if (source !== undefined && session.canShow({ file: source })) session.show({ file: source })
-  else if (path === "lab/index.html") session.showPage("lab", address)
-  else if (path === "lab/play.html") session.showPage("game", address)
-  else if (lessonStage === session.state.stage) session.showPage("lesson", address)
-  else if (lessonStage) session.openProject(lessonStage, address)
-  else return false
-
-  return true
+  if (command) element.replaceWith(createButton(describeCommand(command), command, session))
+  else element.after(createNote(" (needs a terminal)"))
 }

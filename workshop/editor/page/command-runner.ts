@@ -1,16 +1,19 @@
 /** Runs one of the lessons' commands at a time, and keeps what it prints. */
 import { messageOf } from "../../pages/shared/page/common.ts"
+import { describeCommand } from "../command-names.ts"
 import type { PrintingCommand } from "../commands.ts"
-import { TaskRunner } from "./task-runner.ts"
-import type { Work } from "./work.ts"
+import type { Finding, Printed, Progress } from "../protocol.ts"
+import type { TaskRunner } from "./task-runner.ts"
 
-interface CommandOutput {
-  readonly parsed: PrintingCommand
-  /** The command as the student has seen it. */
-  readonly command: string
+export interface CommandOutput {
+  readonly command: PrintingCommand
   /** It has a terminal's escape codes for colours. */
   text: string
-  isRunning: boolean
+  readonly printed: Printed & { readonly lines: string[] }
+  state:
+    | { readonly kind: "running" }
+    | { readonly kind: "finished"; readonly finding: Finding | null }
+    | { readonly kind: "stopped"; readonly reason: string }
   /** Whether the student has changed their code since the command began. */
   isOutdated: boolean
 }
@@ -26,19 +29,19 @@ export class CommandRunner {
   readonly #runner: TaskRunner
   readonly #onChange: () => void
 
-  constructor(work: Work, onChange: () => void) {
-    this.#runner = new TaskRunner(work)
+  constructor(runner: TaskRunner, onChange: () => void) {
+    this.#runner = runner
     this.#onChange = onChange
   }
 
-  async run(command: PrintingCommand, commandText: string): Promise<void> {
+  async run(command: PrintingCommand): Promise<void> {
     if (this.#runner.isBusy) this.stop()
 
     const output: CommandOutput = {
-      parsed: command,
-      command: commandText,
+      command,
       text: "",
-      isRunning: true,
+      printed: { title: describeCommand(command), lines: [], leftOut: 0 },
+      state: { kind: "running" },
       isOutdated: false,
     }
     this.output = output
@@ -46,30 +49,26 @@ export class CommandRunner {
 
     // A command may print thousands of lines at once, so the page is drawn only once for each frame.
     let frame = 0
-    const print = (text: string): void => {
-      output.text = withPrinted(output.text, text)
+    const onProgress = (progress: Progress): void => {
+      if (progress.kind === "output") output.text = withPrinted(output.text, progress.text)
+      if (progress.kind === "printed") output.printed.lines.push(...progress.text.split("\n"))
+
       cancelAnimationFrame(frame)
       frame = requestAnimationFrame(this.#onChange)
     }
 
     try {
-      await this.#runner.run({ kind: "print", command, columns: this.measureColumns() }, (progress) => {
-        if (progress.kind === "printed") print(progress.text)
-      })
+      const finding = await this.#runner.run({ kind: "print", command, columns: this.measureColumns() }, onProgress)
+      output.state = { kind: "finished", finding }
     } catch (error) {
-      print(`${clearLine}${messageOf(error)}\n`)
+      output.text = withPrinted(output.text, clearLine)
+      output.state = { kind: "stopped", reason: messageOf(error) }
     }
-
-    output.isRunning = false
     this.#onChange()
   }
 
-  async runAgain(): Promise<void> {
-    if (this.output) await this.run(this.output.parsed, this.output.command)
-  }
-
   stop(): void {
-    this.#runner.stop("Stopped before it had a result.")
+    this.#runner.stop("You have stopped it.")
   }
 
   markOutdated(): void {

@@ -1,45 +1,40 @@
 /** The state of the editor's page, and everything that a student can do on it. */
 import { folder, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
-import { newScene, raftForStudent } from "../../raft/scenes/scene.ts"
 import { messageOf } from "../../pages/shared/page/common.ts"
-import type { EditorForFrames } from "../../pages/shared/page/editor-frame.ts"
 import type { Command } from "../commands.ts"
-import { editorStage, isEditable, stageAfter, stageOfFile } from "../projects.ts"
-import type { Experiment, Texts } from "../protocol.ts"
+import { editorStage, gamePath, isEditable, labPath, pageOfDocument, stageAfter, stageOfFile } from "../projects.ts"
+import type { Experiment, Position, Texts } from "../protocol.ts"
 import { CommandRunner } from "./command-runner.ts"
 import { data, sectionAt } from "./data.ts"
+import { FrameBackend } from "./frame-backend.ts"
+import { Frames, type FramedPage, type Pane } from "./loading/frames.ts"
+import { Loader } from "./loading/loader.ts"
+import { Split } from "./split.ts"
 import { TaskRunner } from "./task-runner.ts"
 import { TestWatcher } from "./test-watcher.ts"
 import { TypeChecker } from "./type-checker.ts"
 import { Work } from "./work.ts"
 
-export type Pane = "lesson" | "lab" | "game"
+export type ResultsPanel = "tests" | "console" | "output"
 
-/**
- * A page in one of the frames. Each request gets a new object, so that asking for the same page again has an effect.
- */
-export interface FramedPage {
-  /** Relative to the front page. */
-  readonly address: string
-}
-
-type LabSetup = EditorForFrames["lab"] & { readonly test: string | undefined }
-
-const freePlay: LabSetup = { scene: newScene(3), raft: "mine", hasTest: false, test: undefined }
-
-interface EditorState {
-  readonly stage: Stage
-  /** The file in the editor, and the line to show. Like a `FramedPage`, it is a new object for each request. */
-  readonly shown: Location
+/** What the browser's Back button restores, besides the project, which is in the address. */
+export interface HistoryEntry {
+  /** The file in the editor, and where to put the cursor. Like a `FramedPage`, it is a new object for each request. */
+  readonly shown: Location & Partial<Position>
+  /** The places from which the student has gone to a definition, the latest last. */
+  readonly jumps: readonly Position[]
   readonly pane: Pane
   /** A narrow screen has room for either the pane or the code. */
   readonly isCodeInFront: boolean
-  readonly frames: Readonly<Partial<Record<Pane, FramedPage>>>
-  readonly lab: LabSetup
-  readonly panel: "tests" | "output"
-  /** Whether the results get most of the room that they share with the code. */
-  readonly areResultsLarge: boolean
+}
+
+interface EditorState extends HistoryEntry {
+  readonly stage: Stage
+  readonly lab: FramedPage
+  readonly game: FramedPage
+  readonly lesson: FramedPage
+  readonly panel: ResultsPanel
   readonly notice: string | undefined
 }
 
@@ -48,54 +43,102 @@ export interface SessionProps {
   readonly session: EditorSession
 }
 
-/** How long the student must pause before the tests run. */
-const pauseMs = 400
+/** In a window of 1280 by 720 pixels, these leave the code 24 rows of 90 characters. */
+const defaultPercent = { lesson: 40, code: 66 }
 
-export const lastProjectPath = ".workshop/last-project"
+const lastProjectPath = ".workshop/last-project"
 export const bookmarkPath = ({ n }: Stage): string => `.workshop/bookmarks/${n}`
 const experimentPath = ({ id }: Experiment): string => `.workshop/experiments/${id}`
 
+const stageInAddress = (): Stage | undefined => editorStage(Number(location.hash.slice(1)))
+
 export class EditorSession {
   state: EditorState
+  readonly #draw: () => void
+  readonly #redraw = (): void => this.set({})
+
   readonly work = new Work(data.skeletons, () => this.#onForeignChange())
+  readonly loader = new Loader(this.#redraw)
+  readonly frames = new Frames(this.loader)
   readonly types = new TypeChecker(this.work)
-  readonly tests: TestWatcher
-  readonly commands: CommandRunner
+  readonly tests = new TestWatcher(this.work, new TaskRunner(this.work, this.loader), this.types, this.#redraw)
+  readonly commands = new CommandRunner(new TaskRunner(this.work, this.loader), this.#redraw)
+  readonly backend = new FrameBackend(new TaskRunner(this.work, this.loader))
+  /** The lesson beside the code, and the code above its results. */
+  readonly columns = new Split("columns", defaultPercent.lesson, this.work, this.#redraw)
+  readonly rows = new Split("rows", defaultPercent.code, this.work, this.#redraw)
   /** How often another tab has changed the code. */
   foreignChanges = 0
 
-  readonly #draw: () => void
-  /** Answers the lab and the game. */
-  readonly #pages = new TaskRunner(this.work)
-  readonly #changeListeners = new Map<Window, () => void>()
-  #areFramesOutdated = false
-  #pause: ReturnType<typeof setTimeout> | undefined
+  /** The page that each project's lesson was at when the student left it. */
+  readonly #lessons = new Map<Stage, FramedPage>()
 
-  constructor(stage: Stage, draw: () => void) {
+  constructor(defaultStage: Stage, draw: () => void) {
     this.#draw = draw
-    this.tests = new TestWatcher(this.work, this.types, draw)
-    this.commands = new CommandRunner(this.work, draw)
 
-    const nothingOpen = { frames: {}, areResultsLarge: false, lab: freePlay, notice: undefined }
-    this.state = { stage, shown: { file: "" }, pane: "lesson", isCodeInFront: false, panel: "tests", ...nothingOpen }
+    const stage = stageInAddress() ?? editorStage(Number(this.work.text(lastProjectPath))) ?? defaultStage
+    this.state = { ...this.#startOf(stage), lab: { address: labPath }, game: { address: gamePath }, notice: undefined }
+  }
+
+  /** Shows the project, and loads in the background whatever its tests do not need. */
+  async start(): Promise<void> {
+    this.#enter(this.state.stage)
+    this.#saveEntry()
+
+    await this.types.start(await this.loader.typeChecker)
+    await this.tests.listTypeProblems()
+    await this.frames.loadAll()
   }
 
   set(changes: Partial<EditorState>): void {
     this.state = { ...this.state, ...changes }
+
+    // The lab and the game run changed code only while one of them is in view, so that they don't slow down the tests.
+    if (this.state.pane !== "lesson") this.backend.useCode(this.tests.state.testedCode)
     this.#draw()
   }
 
-  /** @param lesson  the page to show. Default: the section that the student was reading last */
-  openProject(stage: Stage, lesson = this.work.text(bookmarkPath(stage)) ?? `${folder("projects", stage)}/`): void {
-    const [file = ""] = this.filesOf(stage)
-    this.set({ stage, shown: { file }, panel: "tests", isCodeInFront: false, areResultsLarge: false })
-    this.showPage("lesson", lesson)
+  /** Makes a change that the browser's Back button undoes. */
+  #navigate(change: () => void, leftAt?: Position): void {
+    this.#saveEntry(leftAt)
+    history.pushState(null, "")
+    change()
+    this.#saveEntry()
+  }
+
+  #saveEntry(position?: Position): void {
+    const { stage, shown, jumps, pane, isCodeInFront } = this.state
+    const entry: HistoryEntry = { shown: position ?? { file: shown.file }, jumps, pane, isCodeInFront }
+    history.replaceState(entry, "", `#${stage.n}`)
+  }
+
+  /** @param entry  `null` if the student has typed the address */
+  restore(entry: HistoryEntry | null): void {
+    const stage = stageInAddress()
+    if (stage && stage !== this.state.stage) this.#enter(stage)
+    if (entry) this.set(entry)
+  }
+
+  /** @param address  the lesson's page to show. Default: where the student was reading last */
+  openProject(stage: Stage, address?: string): void {
+    if (address !== undefined) this.#lessons.set(stage, { address })
+    this.#navigate(() => this.#enter(stage))
+  }
+
+  #enter(stage: Stage): void {
+    this.#lessons.set(this.state.stage, this.state.lesson)
+    this.set(this.#startOf(stage))
 
     this.work.write(lastProjectPath, String(stage.n))
-    if (location.hash !== `#${stage.n}`) history.pushState(null, "", `#${stage.n}`)
-
-    clearTimeout(this.#pause)
     this.tests.open(stage)
+  }
+
+  #startOf(stage: Stage) {
+    const [file = ""] = this.filesOf(stage)
+    const address = this.work.text(bookmarkPath(stage)) ?? `${folder("projects", stage)}/`
+    const lesson = this.#lessons.get(stage) ?? { address }
+
+    return { stage, lesson, shown: { file }, jumps: [], pane: "lesson", panel: "tests", isCodeInFront: false } as const
   }
 
   /** The files that a project's tabs offer: first those with something to write, and last the contract. */
@@ -105,21 +148,27 @@ export class EditorSession {
     return [...own.toSorted((a, b) => hasStubs(b) - hasStubs(a)), `${folder("projects", stage)}/contract.ts`]
   }
 
-  showPane(pane: Pane): void {
-    if (this.state.frames[pane]) this.set({ pane, isCodeInFront: false })
-    else this.showPage(pane, pane === "lab" ? "lab/index.html" : "lab/play.html")
+  /** @param address  the page to open in the pane. Default: it stays as it was */
+  showPane(pane: Pane, address?: string): void {
+    const page = address === undefined ? this.state[pane] : { address }
+    const change = (): void => this.set({ pane, [pane]: page, isCodeInFront: false })
 
-    this.#updateFrames()
+    this.columns.unfold("first")
+    if (pane === this.state.pane) change()
+    else this.#navigate(change)
+  }
+
+  showPanel(panel: ResultsPanel): void {
+    this.columns.unfold("second")
+    this.rows.unfold("second")
+    this.set({ panel, isCodeInFront: true })
   }
 
   /** Brings the code to the front, and gives it the focus. */
-  showCode(): void {
-    this.show({ file: this.state.shown.file })
-  }
-
-  showPage(pane: Pane, address: string, lab = freePlay): void {
-    const frames = { ...this.state.frames, [pane]: { address } }
-    this.set({ pane, frames, isCodeInFront: false, ...(pane === "lab" && { lab }) })
+  showCode(shown: HistoryEntry["shown"] = { file: this.state.shown.file }, jumps: readonly Position[] = []): void {
+    this.columns.unfold("second")
+    this.rows.unfold("first")
+    this.set({ shown: { ...shown }, jumps, isCodeInFront: true })
   }
 
   /** Whether `show` has anything to show for this file. */
@@ -128,39 +177,31 @@ export class EditorSession {
   }
 
   /** Shows a line of a source file in the editor, or the section of a lesson that has this line. */
-  show(location: Location, anchor?: string): void {
-    const { file } = location
-    if (!Object.hasOwn(data.headings, file)) {
-      this.set({ shown: { ...location }, isCodeInFront: true, areResultsLarge: false })
-      return
-    }
-
-    const page = file.replace(/README\.md$/, "").replace(/\.md$/, ".html")
-    const section = anchor ?? sectionAt(location)?.anchor ?? ""
-    this.showPage("lesson", `${page}#${section}`)
+  show(target: Location, anchor = sectionAt(target)?.anchor ?? ""): void {
+    if (Object.hasOwn(data.headings, target.file)) this.showPane("lesson", `${pageOfDocument(target.file)}#${anchor}`)
+    else this.showCode(target)
   }
 
-  edit(texts: Texts): void {
+  jump(from: Position, definition: Position): void {
+    this.#navigate(() => this.showCode(definition, [...this.state.jumps, from]), from)
+  }
+
+  jumpBack(): void {
+    const { jumps } = this.state
+    if (jumps.length > 0) this.showCode(jumps.at(-1), jumps.slice(0, -1))
+  }
+
+  /** @param typingAt  the cursor's line, if the student has typed this change */
+  edit(texts: Texts, typingAt?: Location): void {
     for (const [path, text] of Object.entries(texts)) this.work.write(path, text)
-    this.#onCodeChanged()
+
+    this.commands.markOutdated()
+    this.tests.onEdit(typingAt)
   }
 
   #onForeignChange(): void {
     this.foreignChanges++
-    this.#onCodeChanged()
-  }
-
-  #onCodeChanged(): void {
-    this.#areFramesOutdated = true
-    this.tests.invalidate()
-    this.commands.markOutdated()
-    this.#showTests()
-
-    clearTimeout(this.#pause)
-    this.#pause = setTimeout(() => {
-      void this.tests.run(this.state.stage)
-      this.#updateFrames()
-    }, pauseMs)
+    this.edit({})
   }
 
   hasDone(experiment: Experiment): boolean {
@@ -172,8 +213,7 @@ export class EditorSession {
     this.#draw()
   }
 
-  /** @param text  the command as the student has seen it */
-  async run(command: Command, text: string): Promise<void> {
+  async run(command: Command): Promise<void> {
     switch (command.kind) {
       case "watch":
         this.#watch(command.project)
@@ -182,30 +222,23 @@ export class EditorSession {
         this.#goOn()
         return
       case "play":
-        this.showPage("game", `lab/play.html#${command.level ?? ""}`)
+        this.showPane("game", `${gamePath}#${command.level ?? ""}`)
         return
       case "lab":
-        await this.#openLab(command.name)
+        await this.openLab(command.name)
         return
       default:
-        this.set({ panel: "output", isCodeInFront: true, areResultsLarge: true })
-        await this.commands.run(command, text)
+        this.showPanel("output")
+        await this.commands.run(command)
     }
   }
 
   #watch(project: number): void {
     const stage = editorStage(project) ?? this.state.stage
-    if (stage === this.state.stage) void this.tests.run(stage)
+    if (stage === this.state.stage) void this.tests.run()
     else this.openProject(stage)
 
-    this.#showTests()
-    this.set({ isCodeInFront: true })
-  }
-
-  /** A command's output has needed more room than the tests do. */
-  #showTests(): void {
-    const { panel, areResultsLarge } = this.state
-    this.set({ panel: "tests", areResultsLarge: areResultsLarge && panel === "tests" })
+    this.showPanel("tests")
   }
 
   #goOn(): void {
@@ -214,41 +247,13 @@ export class EditorSession {
     else document.getElementById("download")?.showPopover()
   }
 
-  async #openLab(name: string | undefined): Promise<void> {
-    const address = "lab/index.html"
-    const isTest = /^\d+[a-z]\.\d+$/.test(name ?? "")
-    if (name === undefined || isTest) {
-      this.showPage("lab", address, { ...freePlay, hasTest: isTest, test: name })
-      return
-    }
-
+  /** @param name  a scene or a test. Default: what the address names, or else free play */
+  async openLab(name?: string, address = labPath): Promise<void> {
     try {
-      const scene = await this.#pages.run({ kind: "scene", name })
-      this.showPage("lab", address, { ...freePlay, scene, raft: raftForStudent(scene) })
+      await this.backend.setUpLab(name)
+      this.showPane("lab", address)
     } catch (error) {
       this.set({ notice: messageOf(error) })
     }
-  }
-
-  /** What the lab and the game need from the editor: see `pages/shared/page/editor-frame.ts`. */
-  async answer(request: unknown): ReturnType<EditorForFrames["answer"]> {
-    try {
-      return { response: await this.#pages.run({ kind: "page", request, test: this.state.lab.test }) }
-    } catch (error) {
-      return { error: messageOf(error) }
-    }
-  }
-
-  onChange(frame: Window, listener: () => void): void {
-    this.#changeListeners.set(frame, listener)
-    frame.addEventListener("pagehide", () => this.#changeListeners.delete(frame))
-  }
-
-  /** The lab and the game run the changed code only when one of them is in view, so they don't slow down the tests. */
-  #updateFrames(): void {
-    if (!this.#areFramesOutdated || this.state.pane === "lesson") return
-
-    this.#areFramesOutdated = false
-    for (const listener of this.#changeListeners.values()) listener()
   }
 }

@@ -1,104 +1,190 @@
-/** Runs the open project's tests whenever the student pauses, and keeps what is known about the latest run. */
+/**
+ * Runs the open project's tests whenever the student pauses. A person also pauses in the middle of a line, so a verdict
+ * stays until there is a new one about code that is worth testing.
+ */
+import type { Hint } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
-import { formatLocation } from "../../lib/location.ts"
+import { formatLocation, type Location } from "../../lib/location.ts"
 import type { TypeProblem } from "../../test-runner/compile/type-problems.ts"
 import { messageOf } from "../../pages/shared/page/common.ts"
-import { isEditable, stageOfFile } from "../projects.ts"
-import type { ShownFailure, Verdict } from "../protocol.ts"
-import { TaskRunner } from "./task-runner.ts"
+import { firstStage, isEditable, stageOfFile } from "../projects.ts"
+import type { Printed, ShownFailure, Texts, Verdict } from "../protocol.ts"
+import { runMarker } from "./run-marker.ts"
+import type { TaskRunner } from "./task-runner.ts"
 import type { TypeChecker } from "./type-checker.ts"
 import type { Work } from "./work.ts"
 
-interface TestsState {
-  /** The verdict on the code as it is now. It is `undefined` from a change until the first results for that change. */
-  readonly verdict: Verdict | undefined
-  /** The failure of an earlier run. It stays in view until this run has one, so that the panel does not flicker. */
-  readonly earlierFailure: ShownFailure | undefined
-  /** Why the tests could not run. */
-  readonly problem: string | undefined
-  readonly typeProblems: readonly TypeProblem[]
-  /** The projects that were done according to the latest verdict, even if that has been withdrawn. */
-  readonly doneProjects: readonly number[]
-  /** Whether the tests have run at all since the page was loaded. The first run has to download the compiler. */
-  readonly hasRun: boolean
+/** What has become of the code as it is now. Unless it is `tested`, the verdict is out of date. */
+export type CodeStatus =
+  | { readonly kind: "tested" | "changed" }
+  | { readonly kind: "running"; readonly decided: number; readonly total: number }
+  | CodeError
+  /** The tests could not run, which need not be the code's fault. */
+  | { readonly kind: "stopped"; readonly message: string }
+
+export interface CodeError {
+  /** Code is `half-typed` if typing has given it a new type error, as an unfinished name or call does. */
+  readonly kind: "half-typed" | "does-not-load"
+  readonly location: Location
+  readonly message: string
 }
 
-const noResults = { verdict: undefined, earlierFailure: undefined, problem: undefined, typeProblems: [] }
+export interface OpenHint extends Hint {
+  /** The id of the test for which the student has opened it. */
+  readonly test: string
+}
+
+interface TestsState {
+  readonly status: CodeStatus
+  /** The latest verdict about code that loads. */
+  readonly verdict: Verdict | undefined
+  /** The changed files that the verdict is about. */
+  readonly testedCode: Texts | undefined
+  readonly typeProblems: readonly TypeProblem[]
+  readonly printed: readonly Printed[]
+  readonly openHints: readonly OpenHint[]
+  /** The projects that were done according to the latest verdict, even if that was about another project. */
+  readonly doneProjects: readonly number[]
+}
+
+const noResults = { verdict: undefined, testedCode: undefined, typeProblems: [], printed: [], openHints: [] }
+
+/** How long the student must pause before the tests run. */
+const pauseMs = 400
 
 /** Code that fills the memory takes the whole tab with it, and would do so again after every reload. */
 const crashedLastTime =
   "This page closed while the tests were running, perhaps because your code used up all the memory. Your work is saved. The tests will run again when you change it."
 
 export class TestWatcher {
-  state: TestsState = { ...noResults, doneProjects: [], hasRun: false }
+  state: TestsState = { ...noResults, status: { kind: "changed" }, doneProjects: [] }
 
   readonly #work: Work
   readonly #runner: TaskRunner
   readonly #types: TypeChecker
   readonly #onChange: () => void
+  #stage = firstStage
   /** Counts the changes. Results that arrive after a later change are about code that no longer exists. */
   #version = 0
+  /** Where the student has last typed, as long as the cursor is still in that line. */
+  #typingAt: Location | undefined
 
-  constructor(work: Work, types: TypeChecker, onChange: () => void) {
+  constructor(work: Work, runner: TaskRunner, types: TypeChecker, onChange: () => void) {
     this.#work = work
-    this.#runner = new TaskRunner(work)
+    this.#runner = runner
     this.#types = types
     this.#onChange = onChange
+
     addEventListener("pagehide", () => runMarker.set(false))
+    document.addEventListener("visibilitychange", () => {
+      if (this.state.status.kind === "changed") this.onEdit(this.#typingAt)
+    })
+  }
+
+  /** Whether there is a verdict, and it is not about the code as it is now. */
+  get isOutdated(): boolean {
+    return this.state.verdict !== undefined && this.state.status.kind !== "tested"
   }
 
   /** Starts over with another project. */
   open(stage: Stage): void {
-    this.#set(noResults)
+    this.#stage = stage
+    this.#set({ ...noResults, status: { kind: "changed" } })
 
     const isFirstOpened = this.#version === 0
-    if (isFirstOpened && runMarker.isSet()) this.#set({ problem: crashedLastTime })
-    else void this.run(stage)
+    if (isFirstOpened && runMarker.isSet()) this.#set({ status: { kind: "stopped", message: crashedLastTime } })
+    else void this.run()
   }
 
-  /** Withdraws the verdict, because the code has changed. */
-  invalidate(): void {
-    this.#version++
+  /** @param typingAt  `undefined` if the change was not typed, but pasted or loaded */
+  onEdit(typingAt: Location | undefined): void {
+    const version = ++this.#version
+    this.#typingAt = typingAt
+    this.#set({ status: { kind: "changed" } })
 
-    const { verdict, earlierFailure } = this.state
-    const lastFailure = verdict?.isOver ? verdict.failure : (verdict?.failure ?? earlierFailure)
-    this.#set({ ...noResults, earlierFailure: lastFailure })
+    setTimeout(() => void this.#afterPause(version), pauseMs)
   }
 
-  async run(stage: Stage): Promise<void> {
-    this.invalidate()
-    const version = this.#version
+  /** A student who moves to another line has finished this one. A look at another file does not mean that. */
+  onCursorMoved({ file, line }: Location): void {
+    if (file !== this.#typingAt?.file || line === this.#typingAt.line) return
+
+    this.#typingAt = undefined
+    if (this.state.status.kind === "half-typed") this.onEdit(undefined)
+  }
+
+  setOpenHints(openHints: readonly OpenHint[]): void {
+    this.#set({ openHints })
+  }
+
+  async #afterPause(version: number): Promise<void> {
+    // A hidden tab would only slow down the one in which the student is typing.
+    if (version !== this.#version || document.hidden) return
+
+    const problem = this.#typingAt && (await this.#newTypeProblem(this.#typingAt))
+    if (version !== this.#version) return
+
+    if (problem && this.#typingAt) this.#set({ status: toHalfTyped(problem) })
+    else await this.run()
+  }
+
+  /** A type error that the tests have run with before is one that the student has chosen to live with. */
+  async #newTypeProblem({ file, line }: Location): Promise<TypeProblem | undefined> {
+    const problems = await this.#types.ask("problems", file)
+
+    // The run explains a syntax error better, because it looks for the bracket that is not closed.
+    if (problems.some(({ isSyntaxError }) => isSyntaxError)) return undefined
+
+    const known = this.state.typeProblems.map(({ message }) => message)
+    const added = problems.filter(({ message }) => !known.includes(message))
+    return added.find((problem) => problem.line === line) ?? added[0]
+  }
+
+  /** Tests the code as it is now, without waiting for anything. */
+  async run(): Promise<void> {
+    const version = ++this.#version
     const setIfCurrent = (changes: Partial<TestsState>): void => {
       if (version === this.#version) this.#set(changes)
     }
 
-    const show = (verdict: Verdict): void => setIfCurrent({ verdict, doneProjects: verdict.doneProjects, hasRun: true })
+    const code = this.#work.changedFiles
+    this.#set({ status: { kind: "running", decided: 0, total: 0 } })
 
     runMarker.set(true)
     try {
-      const verdict = await this.#runner.run({ kind: "watch", project: stage.n }, (progress) => {
-        if (progress.kind === "verdict") show(progress.verdict)
+      const verdict = await this.#runner.run({ kind: "watch", project: this.#stage.n }, (progress) => {
+        if (progress.kind === "running") setIfCurrent({ status: progress })
       })
-      if (verdict) {
-        setIfCurrent({ earlierFailure: undefined })
-        show(verdict)
-      }
+      if (verdict) setIfCurrent(this.#changesFor(verdict, code))
     } catch (error) {
-      setIfCurrent({ ...noResults, problem: messageOf(error) })
+      setIfCurrent({ status: { kind: "stopped", message: messageOf(error) } })
     } finally {
       runMarker.set(this.#runner.isBusy)
     }
 
-    if (version === this.#version) setIfCurrent({ typeProblems: await this.#typeProblemsIn(stage) })
+    await this.listTypeProblems()
   }
 
-  async #typeProblemsIn(stage: Stage): Promise<readonly TypeProblem[]> {
-    const paths = Object.keys(this.#work.changedFiles).filter((path) => stageOfFile(path) === stage && isEditable(path))
-    const byFile = await Promise.all(paths.map((path) => this.#types.ask("problems", path)))
+  #changesFor(verdict: Verdict, testedCode: Texts): Partial<TestsState> {
+    const { failure, doneProjects, printed } = verdict
+    if (failure?.doesNotLoad) return { status: toLoadError(failure), ...(printed.length > 0 && { printed }) }
+
+    const openHints = this.state.openHints.filter((hint) => isStillOfUse(hint, verdict))
+    return { status: { kind: "tested" }, verdict, testedCode, doneProjects, printed, openHints }
+  }
+
+  /** Adds the project's type errors to the verdict, unless that is out of date. */
+  async listTypeProblems(): Promise<void> {
+    if (this.state.status.kind !== "tested") return
+    const version = this.#version
+
+    const paths = Object.keys(this.#work.changedFiles).filter(isEditable)
+    const inProject = paths.filter((path) => stageOfFile(path) === this.#stage)
+    const byFile = await Promise.all(inProject.map((path) => this.#types.ask("problems", path)))
 
     // A mistake that a line makes twice is listed once.
     const byText = byFile.flat().map((problem) => [`${formatLocation(problem)} ${problem.message}`, problem] as const)
-    return [...new Map(byText).values()]
+    if (version === this.#version) this.#set({ typeProblems: [...new Map(byText).values()] })
   }
 
   #set(changes: Partial<TestsState>): void {
@@ -107,23 +193,17 @@ export class TestWatcher {
   }
 }
 
-/** Says whether tests are running in this tab. A crash leaves it set, whereas an ordinary reload clears it. */
-const runMarker = {
-  key: "raft-workshop-tests-running",
+function toHalfTyped({ file, line, message }: TypeProblem): CodeError {
+  return { kind: "half-typed", location: { file, line }, message }
+}
 
-  isSet(): boolean {
-    try {
-      return sessionStorage.getItem(this.key) === "true"
-    } catch {
-      return false
-    }
-  },
+function toLoadError({ failure, location }: ShownFailure): CodeError {
+  const message = failure.summary.replace("your files do not load: ", "").replace(`${formatLocation(location)}: `, "")
+  return { kind: "does-not-load", location, message }
+}
 
-  set(isRunning: boolean): void {
-    try {
-      sessionStorage.setItem(this.key, String(isRunning))
-    } catch {
-      // without storage, no work survives a reload that could crash it again
-    }
-  },
+/** A hint stays open while an unfinished change makes an earlier test fail, and if it helps with the next test too. */
+function isStillOfUse({ test, title }: OpenHint, { groups, failure }: Verdict): boolean {
+  const isOpen = groups.flatMap(({ tests }) => tests).some(({ id, status }) => id === test && status !== "passed")
+  return isOpen || failure?.hints.some((hint) => hint.title === title) === true
 }

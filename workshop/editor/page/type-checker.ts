@@ -1,24 +1,34 @@
 /** Asks the type checker's worker (`worker/types-worker.ts`) about the student's files. */
+import { planningIndex } from "../projects.ts"
 import type { TypesAnswers, TypesRequest } from "../protocol.ts"
-import { data } from "./data.ts"
 import type { Work } from "./work.ts"
 
 const noAnswers: TypesAnswers = { problems: [], completions: [], description: null }
 
 export class TypeChecker {
   readonly #work: Work
+  #script: string | undefined
   #worker: Worker | undefined
 
   constructor(work: Work) {
     this.#work = work
   }
 
-  /**
-   * TypeScript is large, so it is loaded only for the first question. If it fails, the answer is empty, and the next
-   * question loads it again.
-   */
+  get isStarted(): boolean {
+    return this.#script !== undefined
+  }
+
+  /** The first answer takes seconds, so this asks a question before the student does. */
+  async start(script: string): Promise<void> {
+    this.#script = script
+    await this.ask("problems", planningIndex)
+  }
+
+  /** Before `start`, the answer is empty. So it is if TypeScript fails, and the next question then starts it again. */
   async ask<Kind extends keyof TypesAnswers>(kind: Kind, path: string, at = 0): Promise<TypesAnswers[Kind]> {
-    this.#worker ??= new Worker(`${data.workerFolder}/types-worker.js`, { type: "module" })
+    if (this.#script === undefined) return noAnswers[kind]
+
+    this.#worker ??= new Worker(this.#script, { type: "module" })
     const worker = this.#worker
 
     const { port1, port2 } = new MessageChannel()

@@ -48,13 +48,13 @@ export class Work {
     return !this.#isBlocked && ![...this.#unsaved.keys()].some(isSourceFile)
   }
 
-  /** The edited source files, and the files in `.workshop/`. */
-  get allFiles(): Texts {
-    return Object.fromEntries([...this.#items].filter(([, text]) => text !== asShipped))
+  /** The files in `.workshop/`, such as results and counterexamples. */
+  get stateFiles(): Texts {
+    return Object.fromEntries([...this.#items].filter(([path]) => !isSourceFile(path)))
   }
 
   get changedFiles(): Texts {
-    const changed = Object.entries(this.allFiles).filter(([path]) => isSourceFile(path))
+    const changed = [...this.#items].filter(([path, text]) => isSourceFile(path) && text !== asShipped)
     return Object.fromEntries(changed.toSorted(([a], [b]) => a.localeCompare(b)))
   }
 

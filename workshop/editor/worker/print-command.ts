@@ -1,13 +1,12 @@
-/** Runs a command that a lesson suggests. It prints exactly what it would print in a terminal. */
-import { format } from "#host/values"
+/** Runs a command that a lesson suggests. It prints what it would print in a terminal, and returns its finding. */
 import { importModule } from "#host/runtime"
-import { search } from "../../cli/commands/find-bugs/search.ts"
-import { simulate } from "../../cli/commands/find-bugs/simulate.ts"
 import { blame } from "../../cli/commands/learn/blame.ts"
 import { hint } from "../../cli/commands/learn/hint.ts"
 import { testOnce } from "../../cli/commands/learn/test-once.ts"
+import { formatShare } from "../../cli/report/report.ts"
 import { electionStage, parseStage } from "../../course/stages.ts"
 import { join, writeFile } from "../../lib/host/browser/files.ts"
+import { captureConsole } from "../../lib/host/browser/console.ts"
 import { panel } from "../../lib/host/browser/terminal.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { formatLocation } from "../../lib/location.ts"
@@ -22,15 +21,15 @@ import { describeUnwritten, formatReplacedWork } from "../../test-runner/compile
 import { fullEffort } from "../../test-runner/effort.ts"
 import { TestSession } from "../../test-runner/test-session.ts"
 import type { PrintingCommand } from "../commands.ts"
+import type { Finding, Progress } from "../protocol.ts"
+import { findBugs } from "./find-bugs.ts"
 import { takeUndecided } from "./undecided.ts"
 
-/** The options that choose the student's Raft and the usual tools. */
-const ownRaft = { subject: undefined, on: undefined, bug: undefined, tools: undefined }
-
-/** A search calls the student's code millions of times, and the page could not show all that it prints. */
-const maxLoggedCharacters = 20_000
-
-export async function printCommand(command: PrintingCommand, columns: number, write: (text: string) => void) {
+export async function printCommand(
+  command: PrintingCommand,
+  columns: number,
+  onProgress: (progress: Progress) => void,
+): Promise<Finding | null> {
   let undecided: Error | undefined
   const isDecided = (): boolean => {
     undecided ??= takeUndecided()
@@ -39,49 +38,46 @@ export async function printCommand(command: PrintingCommand, columns: number, wr
 
   panel.columns = columns
   panel.write = (text) => {
-    if (isDecided()) write(text)
+    if (isDecided()) onProgress({ kind: "output", text })
   }
 
-  let logged = 0
-  console.log = (...args: readonly unknown[]) => {
-    if (logged > maxLoggedCharacters) return
+  // What an example prints is all of its output.
+  captureConsole(command.kind === "example" ? print : (text) => onProgress({ kind: "printed", text }))
 
-    const text = format(...args).slice(0, maxLoggedCharacters)
-    logged += text.length + 1
-    print(text)
-    if (logged > maxLoggedCharacters) print(dim("The rest of what your code prints is left out."))
-  }
-
-  await run(command).catch((error: unknown) => {
-    if (isDecided()) throw error
-  })
+  const [result] = await Promise.allSettled([run(command)])
   if (!isDecided()) throw undecided
+  if (result.status === "rejected") throw result.reason
+  return result.value
 }
 
-async function run(command: PrintingCommand): Promise<unknown> {
+async function run(command: PrintingCommand): Promise<Finding | null> {
   switch (command.kind) {
     case "test":
       return await runTests(command)
+    case "search":
+    case "simulate":
+      return await findBugs(command)
     case "hint":
       print(hint(String(command.project)))
-      return undefined
+      return null
     case "blame":
-      return await blame(String(command.project))
-    case "search":
-      return await search({ ...ownRaft, ...command })
-    case "simulate":
-      return await simulate({ ...ownRaft, ...command, trace: undefined, seeds: undefined })
+      await blame(String(command.project))
+      return null
     case "example":
-      return await runExample(command.path)
+      await runExample(command.path)
+      return null
   }
 }
 
-async function runTests({ project, only, on, seed }: Extract<PrintingCommand, { kind: "test" }>): Promise<void> {
-  await withCleanUp(async (after) => {
+async function runTests({ project, only, on, seed }: Extract<PrintingCommand, { kind: "test" }>): Promise<Finding> {
+  const { tests } = await withCleanUp(async (after) => {
     const session = new TestSession(after, parseStage(String(project)), { subject: "mine", on, effort: fullEffort })
     const isEverydayRun = only.length === 0 && seed === null
-    await testOnce(session, { seed, only, skipsLaterSteps: isEverydayRun }, false)
+    return await testOnce(session, { seed, only, skipsLaterSteps: isEverydayRun }, false)
   })
+
+  const results = tests.map((test) => ({ ...test, passed: !test.failure }))
+  return { passes: results.every(({ passed }) => passed), title: formatShare(results) }
 }
 
 async function runExample(path: string): Promise<void> {

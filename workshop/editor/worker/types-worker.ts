@@ -1,13 +1,14 @@
 /** Runs TypeScript's language service, for the editor's type errors, completions and descriptions of names. */
 import ts from "typescript"
 import type { Texts, TypesAnswers, TypesRequest } from "../protocol.ts"
+import { describeName } from "./describe-name.ts"
 
 /** TypeScript's own declarations, by file name. The editor's build defines this constant. */
 declare const LIBRARIES: Texts
 
 /** What a project may use besides the language itself. */
 const globals = `
-declare const console: Record<"log" | "info" | "debug" | "warn" | "error", (...values: unknown[]) => void>
+declare const console: Record<"log" | "info" | "debug" | "warn" | "error" | "dir" | "table" | "trace", (...values: unknown[]) => void>
 declare function setTimeout(callback: (...values: never[]) => void, milliseconds?: number): unknown
 declare function structuredClone<T>(value: T): T`
 
@@ -46,7 +47,10 @@ const service = ts.createLanguageService({
 
 const answers: { readonly [Kind in keyof TypesAnswers]: (path: string, at: number) => TypesAnswers[Kind] } = {
   problems(path) {
-    const diagnostics = [...service.getSyntacticDiagnostics(path), ...service.getSemanticDiagnostics(path)]
+    // After a syntax error, the type errors are mostly its consequences, and would underline half of the file.
+    const syntaxErrors = service.getSyntacticDiagnostics(path)
+    const isSyntaxError = syntaxErrors.length > 0
+    const diagnostics = isSyntaxError ? syntaxErrors.slice(0, 1) : service.getSemanticDiagnostics(path)
 
     return diagnostics.map(({ file, start = 0, length = 0, code, messageText }) => ({
       file: path.slice(1),
@@ -55,6 +59,7 @@ const answers: { readonly [Kind in keyof TypesAnswers]: (path: string, at: numbe
       to: start + length,
       code: `TS${code}`,
       message: ts.flattenDiagnosticMessageText(messageText, "\n"),
+      isSyntaxError,
     }))
   },
 
@@ -63,14 +68,7 @@ const answers: { readonly [Kind in keyof TypesAnswers]: (path: string, at: numbe
     return entries.map(({ name, sortText }) => ({ label: name, rank: Number.parseInt(sortText) || 0 }))
   },
 
-  description(path, at) {
-    const info = service.getQuickInfoAtPosition(path, at)
-    if (!info) return null
-    return {
-      signature: ts.displayPartsToString(info.displayParts),
-      comment: ts.displayPartsToString(info.documentation),
-    }
-  },
+  description: (path, at) => describeName(service, path, at),
 }
 
 addEventListener("message", ({ data: { kind, path, at, files }, ports: [reply] }: MessageEvent<TypesRequest>) => {

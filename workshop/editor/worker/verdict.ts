@@ -21,11 +21,11 @@ import {
 import { isDone } from "../../test-runner/progress/progress.ts"
 import { isUndecided, type TestInfo } from "../../test-runner/suite/protocol.ts"
 import { editorStages } from "../projects.ts"
-import type { Experiment, ShownFailure, ShownRule, TestStatus, Verdict } from "../protocol.ts"
+import type { Experiment, Printed, ShownFailure, ShownRule, TestStatus, Verdict } from "../protocol.ts"
 
 /** @param whoseCode  the lines that a terminal shows above the results */
 export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: readonly string[]): Verdict {
-  const { isOver, outcome, tests, decided } = record
+  const { outcome, tests, decided } = record
   const first = firstFailure(record)
 
   const required = tests.filter((test) => !isOptional(readSpec(outcome.stage), test))
@@ -35,15 +35,25 @@ export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: read
   }))
 
   return {
-    isOver,
-    summary: isOver ? formatSummary(outcome) : `${decided.size} of ${tests.length} run`,
+    summary: formatSummary(outcome),
     groups,
     failure: first && !isUndecided(first.failure) ? describeFailure(record, first, spoilers) : undefined,
     undecided: firstUndecided(record),
-    isDone: isOver && passes(outcome),
+    isDone: passes(outcome),
     doneProjects: editorStages.filter(isDone).map(({ n }) => n),
     notes: [...whoseCode, ...describeFindings(record)],
+    printed: printedByTest(record, first),
   }
+}
+
+function printedByTest({ tests, printed, isSpoiler }: RunRecord, first: TestInfo | undefined): readonly Printed[] {
+  const failingFirst = tests.toSorted((a, b) => Number(b.id === first?.id) - Number(a.id === first?.id))
+
+  return failingFirst.flatMap((test) => {
+    const output = printed.get(test.id)
+    const title = isSpoiler(test) ? `Test ${test.id}` : `Test ${test.id}: ${test.title}`
+    return output ? [{ ...output, title }] : []
+  })
 }
 
 function statusOf({ id }: TestInfo, result: TestOutcome | undefined): TestStatus {
@@ -83,7 +93,6 @@ function describeFailure(record: RunRecord, test: TestOutcome, spoilers: Spoiler
     location: locationToFix(outcome, test),
     passesOnReference: test.passesOnReferenceOf !== undefined,
     hints: hintsFor(spec, { id, rules: numbers }),
-    printed: record.printed.get(id)?.lines ?? [],
     hasRunForLab: hasRunForLab(test),
     experiment: spoiler && experimentOf(spoiler),
   }

@@ -5,7 +5,7 @@ import { describeWhoseCode } from "../../cli/report/whose-code.ts"
 import { parseStage, type Stage } from "../../course/stages.ts"
 import { fullEffort } from "../../test-runner/effort.ts"
 import { TestSession, type TestSelection } from "../../test-runner/test-session.ts"
-import type { Verdict } from "../protocol.ts"
+import type { Progress, Verdict } from "../protocol.ts"
 import { verdictOf } from "./verdict.ts"
 
 const wholeProject: TestSelection = { seed: null, only: [], skipsLaterSteps: true }
@@ -31,13 +31,12 @@ function watch(stage: Stage): Watched {
   return watched
 }
 
-/** Finding the line to fix takes a moment, so the page does not get a verdict after every test. */
-const reportIntervalMs = 100
+const reportIntervalMs = 250
 
 /** @returns `null` if `signal` has ended the run */
 export async function watchTests(
   project: number,
-  onVerdict: (verdict: Verdict) => void,
+  onProgress: (progress: Progress) => void,
   signal: AbortSignal,
 ): Promise<Verdict | null> {
   if (signal.aborted) return null
@@ -45,11 +44,8 @@ export async function watchTests(
   const { session, spoilers } = watch(parseStage(String(project)))
   const record = new RunRecord(session, wholeProject, spoilers.includes)
 
-  let reported = 0
   const timer = setInterval(() => {
-    if (record.decided.size === reported) return
-    reported = record.decided.size
-    onVerdict(verdictOf(record, spoilers, []))
+    onProgress({ kind: "running", decided: record.decided.size, total: record.tests.length })
   }, reportIntervalMs)
 
   try {

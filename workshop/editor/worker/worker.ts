@@ -4,6 +4,7 @@
  */
 import * as z from "zod"
 import { startCompiler } from "../../test-runner/compile/browser/compilers.ts"
+import { provideSuites } from "../../test-runner/process/browser/processes.ts"
 import { forgetStoppedLoop } from "../../lib/host/browser/loop-guards.ts"
 import { providePackage } from "../../lib/host/browser/runtime.ts"
 import { createQueue } from "../../lib/concurrency.ts"
@@ -39,9 +40,10 @@ addEventListener("message", ({ data: request }: MessageEvent<WorkerRequest>) => 
   void enqueue(() => handle(request, signal)).then(report)
 })
 
-async function handle({ id, task, files }: WorkerRequest, signal: AbortSignal): Promise<WorkerReport> {
+async function handle({ id, task, tools, files }: WorkerRequest, signal: AbortSignal): Promise<WorkerReport> {
   try {
-    await startCompiler() // if it cannot be downloaded, that must not look like a mistake in the student's files
+    await startCompiler(tools.compiler)
+    provideSuites(tools.suites)
     checkOut(files)
     forgetStoppedLoop()
 
@@ -60,10 +62,9 @@ async function perform(
 ): Promise<TaskResults[Task["kind"]]> {
   switch (task.kind) {
     case "watch":
-      return await watchTests(task.project, (verdict) => onProgress({ kind: "verdict", verdict }), signal)
+      return await watchTests(task.project, onProgress, signal)
     case "print":
-      await printCommand(task.command, task.columns, (text) => onProgress({ kind: "printed", text }))
-      return null
+      return await printCommand(task.command, task.columns, onProgress)
     case "scene":
       return findScene(task.name)
     case "page":

@@ -69,12 +69,12 @@ function recordUnwritten(unwritten: string[], raft: GameRaft): GameRaft {
 
 function verdictOf({ broken, turningPoint }: RaftTrial, project: number, name: string): Omit<YourRaftVerdict, "trial"> {
   if (broken) {
-    const text = `Yours breaks too, in move ${broken.at + 1}: ${broken.sentence} Look at \`${name}\` in project ${project}, or run \`npx workshop test ${project}\`.`
+    const text = `Yours breaks too, in move ${broken.at + 1}: ${broken.sentence} Look at \`${name}\` in project ${project}, or run that project's tests.`
     return { outcome: "breaks", text }
   }
 
   if (!turningPoint) {
-    const text = `These moves do your Raft no harm, but they never put the rule to the test: it takes another course. \`npx workshop test ${project}\` does test it.`
+    const text = `These moves do your Raft no harm, but they never put the rule to the test: it takes another course. The tests of project ${project} do check it.`
     return { outcome: "undecided", text }
   }
 

@@ -74,21 +74,24 @@ export async function staticCrossingFiles(): Promise<Files> {
 
 /**
  * Returns an ES module for each reference Raft and each changed Raft. It exports the `raft`, project 8's `tools`,
- * and the `checker` of the rules.
+ * and the `checker` of the rules. The last two are most of the code, so all Rafts share them.
  */
 async function raftModules(): Promise<Files> {
   const testing = toExpression(await bundleEntryText(referenceSource, "fuzzer"))
   const checker = toExpression(await bundleEntryText(referenceSource, "rules"))
   const changedIds = changedRafts().map(({ id }) => id)
 
-  const files = new Map<string, string>()
+  const files = new Map([["tools.js", await toModule(`export const [tools, checker] = [${testing}, ${checker}]`)]])
   for (const id of ["reference", "reference-11", ...changedIds]) {
     const raft = toExpression(await raftText(id))
-    const source = `${requireStub}\nexport const [tools, checker, raft] = [${testing}, ${checker}, ${raft}]`
-    const { code } = await transform(source, { minify: true })
-    files.set(`raft-${id}.js`, code)
+    files.set(`raft-${id}.js`, await toModule(`export * from "./tools.js"\nexport const raft = ${raft}`))
   }
   return files
+}
+
+async function toModule(source: string): Promise<string> {
+  const { code } = await transform(`${requireStub}\n${source}`, { minify: true })
+  return code
 }
 
 /** Wraps a CommonJS module in an expression whose value is its exports. */

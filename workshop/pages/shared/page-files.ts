@@ -32,10 +32,14 @@ interface PageOptions {
   readonly folder: string
   /** The stylesheet's file name. When it is served, the styles that all pages share are put in front of it. */
   readonly stylesheet: string
+  /** Further files in the folder, which are appended to the stylesheet. */
+  readonly moreStylesheets?: readonly string[]
   /** The name under which `index.html` is served. Default: `index.html`. */
   readonly htmlFile?: string
   /** Whether the page has the layout of `frame.css`. Default: yes. */
   readonly hasFrame?: boolean
+  /** Whether the page starts workers from memory. They inherit its content security policy, and compile code. */
+  readonly runsStudentCode?: boolean
 }
 
 /**
@@ -43,10 +47,10 @@ interface PageOptions {
  * `{}` for the data.
  * @param data  passed to its script as JSON
  */
-export async function pageFiles(
-  { name, title, description, folder, stylesheet, htmlFile = "index.html", hasFrame = true }: PageOptions,
-  data: unknown,
-): Promise<Files> {
+export async function pageFiles(options: PageOptions, data: unknown): Promise<Files> {
+  const { name, title, description, folder, stylesheet } = options
+  const { moreStylesheets = [], htmlFile = "index.html", hasFrame = true, runsStudentCode = false } = options
+
   const { outputFiles } = await build({
     entryPoints: [join(folder, `${name}-page`)],
     jsx: "automatic",
@@ -59,10 +63,12 @@ export async function pageFiles(
   })
   const script = outputFiles[0]?.text ?? ""
   const layout = hasFrame ? ["panel.css", "frame.css", "site-navigation.css"] : ["panel.css", "site-navigation.css"]
-  const styles = sharedStyles() + layout.map(sharedFile).join("") + read(folder, stylesheet)
+  const ownStyles = [stylesheet, ...moreStylesheets].map((file) => read(folder, file))
+  const styles = [sharedStyles(), ...layout.map(sharedFile), ...ownStyles].join("")
 
   const json = JSON.stringify(data).replaceAll("<", "\\u003c") // so that the data cannot close its <script> element
   const html = sharedFile("index.html")
+    .replace("script-src 'self'", runsStudentCode ? "$& blob: 'unsafe-eval'" : "$&")
     .replace("TITLE", title)
     .replace("DESCRIPTION", description)
     .replace("page.css", stylesheet)

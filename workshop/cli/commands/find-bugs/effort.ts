@@ -8,6 +8,11 @@ import type { Program } from "../../../raft/program/index.ts"
 
 const defaultTimeLimitMs = 60_000
 
+/** For the editor in the browser, which shows a finding apart from the report. */
+export interface ViolationListener {
+  readonly onViolation?: (description: string) => void
+}
+
 /** How many schedules or runs a command may try. */
 export interface Effort {
   readonly maxTries: number

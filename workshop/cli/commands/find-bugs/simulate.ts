@@ -42,10 +42,11 @@ import {
   printNothingFound,
   printStoppedEarly,
   printWarning,
+  type ViolationListener,
 } from "./effort.ts"
 import { isUnwritten } from "../../../course/unwritten.ts"
 
-interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest {
+interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest, ViolationListener {
   readonly seed: number
   readonly trace: string | undefined
   readonly untilFailure?: boolean
@@ -137,6 +138,7 @@ function reportLastRun(
   print(`${dim("To reproduce:")} ${cyan(command)}`)
 
   if (found) {
+    options.onViolation?.(found.problems.join("\n"))
     printCounterexample(found, tools.testing, subject, { ...options, servers: found.plan.servers })
     return
   }

@@ -1,31 +1,39 @@
 /** The tabs of a project's files, and the code editor below them. */
-import type { EditorState } from "@codemirror/state"
+import type { EditorState, StateEffect } from "@codemirror/state"
 import { EditorView } from "@codemirror/view"
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks"
 import { folder } from "../../../course/stages.ts"
 import { isEditable } from "../../projects.ts"
-import { createFileState, goToLine, replaceText } from "../code-editor.ts"
+import { createFileState, moveCursor, replaceText, startOfLine } from "../code/file-state.ts"
+import { checkAgain } from "../code/types.ts"
 import { data } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
 
 export function Code({ session }: SessionProps) {
-  const { stage, shown } = session.state
+  const { stage, shown, jumps } = session.state
   const files = [...new Set([...session.filesOf(stage), shown.file])]
   const nameOf = (path: string): string =>
     path.replace(`${folder("projects", stage)}/`, "").replace(/^(projects|docs)\//, "")
 
   return (
     <section id="code" aria-label="Code">
-      <div class="tabs">
-        {files.map((file) => (
-          <button key={file} aria-pressed={file === shown.file} onClick={() => session.show({ file })}>
-            {nameOf(file)}
+      <div class="bar">
+        <div class="tabs" translate={false}>
+          {files.map((file) => (
+            <button key={file} aria-pressed={file === shown.file} onClick={() => session.show({ file })}>
+              {nameOf(file)}
+            </button>
+          ))}
+        </div>
+        {jumps.length > 0 && (
+          <button class="link" title="Alt-Left" onClick={() => session.jumpBack()}>
+            ← Back
           </button>
-        ))}
-        {isEditable(shown.file) ? <ResetButton session={session} /> : <span class="soft end">provided, read-only</span>}
+        )}
+        <p id="editor-keys">Escape and then Tab leaves the code.</p>
+        {isEditable(shown.file) ? <ResetButton session={session} /> : <span class="end">provided, read-only</span>}
       </div>
       <CodeMirror session={session} />
-      <p id="editor-keys">Tab indents. To leave the editor, press Escape and then Tab.</p>
     </section>
   )
 }
@@ -49,6 +57,11 @@ function ResetButton({ session }: SessionProps) {
   )
 }
 
+interface HiddenFile {
+  readonly state: EditorState
+  readonly scrollPosition: StateEffect<unknown>
+}
+
 function CodeMirror({ session }: SessionProps) {
   const { shown, isCodeInFront } = session.state
   const text = session.work.text(shown.file) ?? ""
@@ -58,27 +71,31 @@ function CodeMirror({ session }: SessionProps) {
 
   // Each file keeps its cursor and its history while another one is shown. After a change in another tab, the histories
   // start over, since a single undo would otherwise take back all the work that was done there.
-  const states = useMemo(() => new Map<string, EditorState>(), [session.foreignChanges])
+  const hiddenFiles = useMemo(() => new Map<string, HiddenFile>(), [session.foreignChanges])
 
   useLayoutEffect(() => holder.current?.append(view.dom), [])
 
   useLayoutEffect(() => {
-    const path = shown.file
-    const onEdit = (edited: string): void => session.edit({ [path]: edited })
+    const hidden = hiddenFiles.get(shown.file)
+    view.setState(hidden?.state ?? createFileState(shown.file, session))
 
-    view.setState(states.get(path) ?? createFileState({ path, text, types: session.types, onEdit }))
-    view.dispatch({ effects: EditorView.scrollIntoView(view.state.selection.main.head, { y: "center" }) })
-    return () => void states.set(path, view.state)
-  }, [shown.file, states])
+    if (hidden) view.dispatch({ effects: hidden.scrollPosition })
+    else moveCursor(view, view.state.selection.main.head)
+
+    return () => void hiddenFiles.set(shown.file, { state: view.state, scrollPosition: view.scrollSnapshot() })
+  }, [shown.file, hiddenFiles])
+
+  useLayoutEffect(() => view.dispatch({ effects: checkAgain.of(null) }), [session.types.isStarted])
 
   useLayoutEffect(() => replaceText(view, text), [shown.file, text])
 
   useLayoutEffect(() => {
-    if (shown.line !== undefined) goToLine(view, shown.line)
+    const offset = shown.line === undefined ? shown.offset : startOfLine(view, shown.line)
+    if (offset !== undefined) moveCursor(view, offset)
 
     // On a phone, the focus would open the keyboard over the code that the student wants to see.
     if (isCodeInFront && matchMedia("(pointer: fine)").matches) view.focus()
   }, [shown])
 
-  return <div ref={holder} class="codemirror" onPointerUp={() => session.set({ areResultsLarge: false })} />
+  return <div ref={holder} class="codemirror" />
 }

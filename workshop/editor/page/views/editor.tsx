@@ -5,18 +5,30 @@ import { titleOf } from "../../../course/stages.ts"
 import { courseTitle } from "../../../pages/shared/navigation.ts"
 import { editorStage, editorStages } from "../../projects.ts"
 import { data } from "../data.ts"
-import type { Pane, SessionProps } from "../editor-session.ts"
+import type { SessionProps } from "../editor-session.ts"
+import type { Pane } from "../loading/frames.ts"
 import { Code } from "./code.tsx"
-import { Frames } from "./frames.tsx"
-import { Output } from "./output.tsx"
-import { TestResults } from "./test-results.tsx"
+import { FramesView } from "./frames.tsx"
+import { LoadingBar } from "./loading.tsx"
+import { Results } from "./results.tsx"
+import { FoldButtons, layoutOf, Splitter, type SplitProps } from "./splitter.tsx"
 import { WorkButtons } from "./work-buttons.tsx"
 
 export function Editor({ session }: SessionProps) {
-  const { isCodeInFront, panel } = session.state
+  const { isCodeInFront, pane } = session.state
+  const columns: SplitProps = {
+    split: session.columns,
+    orientation: "vertical",
+    names: { first: `the ${pane}`, second: "the code and the results" },
+  }
+  const rows: SplitProps = {
+    split: session.rows,
+    orientation: "horizontal",
+    names: { first: "the code", second: "the results" },
+  }
 
   return (
-    <div id="editor" class={isCodeInFront ? "code-in-front" : "pane-in-front"}>
+    <div id="editor" class={isCodeInFront ? "code-in-front" : "pane-in-front"} onMouseDown={keepFocusInCode}>
       <header>
         <h1 class="visually-hidden">Write Raft in your browser</h1>
         <a class="home" href="../" aria-label={courseTitle}>
@@ -24,21 +36,31 @@ export function Editor({ session }: SessionProps) {
         </a>
         <ProjectPicker session={session} />
         <PaneTabs session={session} />
+        <FoldButtons {...columns} />
+        <LoadingBar session={session} />
         <WorkButtons session={session} />
         <Notices session={session} />
       </header>
-      <main>
-        <Frames session={session} />
-        <div id="workbench">
+      <main {...layoutOf(columns.split)}>
+        <FramesView session={session} />
+        <Splitter {...columns} />
+        <div id="workbench" {...layoutOf(rows.split)}>
           <Code session={session} />
-          <section id="results" aria-label="Results">
-            <PanelTabs session={session} />
-            {panel === "tests" ? <TestResults session={session} /> : <Output session={session} />}
-          </section>
+          <Splitter {...rows} />
+          <Results session={session}>
+            <FoldButtons {...rows} />
+          </Results>
         </div>
       </main>
     </div>
   )
+}
+
+/** Somebody who clicks "Show hint" wants to go on typing, and their next space must not press that button again. */
+function keepFocusInCode(event: MouseEvent): void {
+  const isOnControl =
+    event.target instanceof Element && event.target.closest("#results :is(button, summary), .fold-buttons")
+  if (isOnControl && document.activeElement?.matches(".cm-content")) event.preventDefault()
 }
 
 function ProjectPicker({ session }: SessionProps) {
@@ -78,30 +100,6 @@ function PaneTabs({ session }: SessionProps) {
       ))}
       <button class="code" aria-pressed={isCodeInFront} onClick={() => session.showCode()}>
         Code
-      </button>
-    </div>
-  )
-}
-
-function PanelTabs({ session }: SessionProps) {
-  const { panel, areResultsLarge } = session.state
-
-  return (
-    <div class="tabs">
-      <button aria-pressed={panel === "tests"} onClick={() => session.set({ panel: "tests" })}>
-        Tests
-      </button>
-      {session.commands.output && (
-        <button aria-pressed={panel === "output"} onClick={() => session.set({ panel: "output" })}>
-          Output
-        </button>
-      )}
-      <button
-        class="resize"
-        data-large={areResultsLarge}
-        onClick={() => session.set({ areResultsLarge: !areResultsLarge })}
-      >
-        {areResultsLarge ? "Make smaller" : "Make larger"}
       </button>
     </div>
   )

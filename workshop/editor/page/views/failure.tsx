@@ -1,28 +1,21 @@
 /** Shows one failure in full: its rule, its scenario, the line to look at, and hints. */
 import type { ComponentChildren } from "preact"
-import { useState } from "preact/hooks"
-import type { Hint } from "../../../course/spec.ts"
 import { formatLocation, type Location } from "../../../lib/location.ts"
 import { isRelevantTo } from "../../../test-runner/compile/type-problems.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import type { ShownFailure, ShownRule } from "../../protocol.ts"
 import type { SessionProps } from "../editor-session.ts"
+import { HintButton } from "./hints.tsx"
 import { LinkedText, LocationLink } from "./linked-text.tsx"
 
 interface FailureProps extends SessionProps {
   readonly shown: ShownFailure
 }
 
-export function FailureView({ session, shown }: FailureProps) {
-  const { id, title, failure, location, passesOnReference, hints, hasRunForLab } = shown
-  // Hints come one at a time, and only when the student asks, since later hints give more away.
-  const [hintCount, setHintCount] = useState(0)
-  if (shown.doesNotLoad) return <LoadFailure session={session} shown={shown} />
-
+export function FailureHeading({ session, shown }: FailureProps) {
+  const { id, title, failure, location, passesOnReference, hasRunForLab } = shown
   const isUnwritten = failure.kind === "not-written"
-  const openLab = () => void session.run({ kind: "lab", name: id }, `npx workshop lab ${id}`)
-  const project = session.state.stage.n
-  const blame = () => void session.run({ kind: "blame", project }, `npx workshop blame ${project}`)
+  const blame = () => void session.run({ kind: "blame", project: session.state.stage.n })
 
   return (
     <>
@@ -35,38 +28,8 @@ export function FailureView({ session, shown }: FailureProps) {
         ) : (
           <GoToLine session={session} location={location} />
         )}
-        {hasRunForLab && <button onClick={openLab}>See this test in the lab</button>}
-        {hints.length > 0 && (
-          <button aria-disabled={hintCount >= hints.length} onClick={() => setHintCount(hintCount + 1)}>
-            {hintCount >= hints.length ? "No more hints" : `Show hint ${hintCount + 1} of ${hints.length}`}
-          </button>
-        )}
-      </p>
-      <div aria-live="polite">
-        {hints.slice(0, hintCount).map((hint) => (
-          <HintView key={hint.title} {...hint} />
-        ))}
-      </div>
-      <Evidence session={session} shown={shown} />
-    </>
-  )
-}
-
-function LoadFailure({ session, shown: { failure, location } }: FailureProps) {
-  const { at } = failure
-  const summary = failure.summary.replace("your files do not load: ", "") // the heading says that
-
-  return (
-    <>
-      <h2 class="bad">✘ Your files do not load</h2>
-      <p>
-        <LinkedText
-          session={session}
-          text={at === undefined || summary.includes(at) ? summary : `${summary} (at ${at})`}
-        />
-      </p>
-      <p class="actions">
-        <GoToLine session={session} location={location} />
+        {hasRunForLab && <button onClick={() => void session.openLab(id)}>See this test in the lab</button>}
+        <HintButton session={session} shown={shown} />
       </p>
     </>
   )
@@ -88,10 +51,8 @@ function GoToLine({ session, location }: SessionProps & { readonly location: Loc
 /** The details that are sentences. The others are values and scenarios, whose spaces and lines matter. */
 const sentences = ["what", "advice"]
 
-const maxPrintedLines = 100
-
-function Evidence({ session, shown }: FailureProps) {
-  const { failure, rules, evidence, printed } = shown
+export function Evidence({ session, shown }: FailureProps) {
+  const { failure, rules, evidence } = shown
   const typeProblems = session.tests.state.typeProblems.filter((problem) => isRelevantTo(problem, failure))
   const isWrong = failure.kind !== "not-written"
 
@@ -102,7 +63,7 @@ function Evidence({ session, shown }: FailureProps) {
           {sentences.includes(label) && !text.includes("npx ") ? (
             <Prose text={text} />
           ) : (
-            <pre>
+            <pre translate={false}>
               <LinkedText session={session} text={text} />
             </pre>
           )}
@@ -122,11 +83,6 @@ function Evidence({ session, shown }: FailureProps) {
           hasFinePrint={isWrong}
         />
       ))}
-      {printed.length > 0 && (
-        <Row label="printed">
-          <pre>{printed.slice(-maxPrintedLines).join("\n")}</pre>
-        </Row>
-      )}
     </dl>
   )
 }
@@ -173,20 +129,5 @@ function RuleRow({ session, rule, isBrief, hasFinePrint }: RuleProps) {
         </small>
       )}
     </Row>
-  )
-}
-
-function HintView({ title, body }: Hint) {
-  return (
-    <div class="hint">
-      <h3>
-        <Prose text={title.charAt(0).toUpperCase() + title.slice(1)} />
-      </h3>
-      {body.split(/\n{2,}/).map((paragraph) => (
-        <p key={paragraph}>
-          <Prose text={paragraph} />
-        </p>
-      ))}
-    </div>
   )
 }

@@ -3,8 +3,10 @@
  */
 import type { ComponentChildren } from "preact"
 import type { Location } from "../../../lib/location.ts"
+import { Prose } from "../../../pages/shared/prose.tsx"
+import { describeCommand } from "../../command-names.ts"
 import { looksLikeCommand, parseCommand } from "../../commands.ts"
-import type { SessionProps } from "../editor-session.ts"
+import type { EditorSession, SessionProps } from "../editor-session.ts"
 
 interface TextProps extends SessionProps {
   readonly text: string
@@ -71,10 +73,23 @@ function CommandLink({ session, text }: TextProps) {
   if (!command) return <>{text} (needs a terminal)</>
 
   return (
-    <button class="link" onClick={() => void session.run(command, text.replaceAll(/\s+/g, " "))}>
-      {text}
+    <button class="link run-command" onClick={() => void session.run(command)}>
+      {describeCommand(command)}
     </button>
   )
+}
+
+/** Like `Prose`, for Markdown that may suggest a command. */
+export function ProseWithCommands({ session, text }: TextProps) {
+  const parts = text.split(/`(npx [^`]+)`/)
+  return parts.map((part, i) => (i % 2 === 0 ? <Prose text={part} /> : <CommandLink session={session} text={part} />))
+}
+
+/** Leaves out the file if it is the one in the editor. */
+export function describeLine({ file, line }: Location, { state }: EditorSession): string {
+  const name = file.replace(/^projects\//, "")
+  if (line === undefined) return name
+  return file === state.shown.file ? `Line ${line}` : `${name}, line ${line}`
 }
 
 interface LocationProps extends SessionProps {

@@ -1,72 +1,98 @@
 /** Shows how far the student has got with a project's tests, and what to do next. */
+import { useLayoutEffect, useRef } from "preact/hooks"
 import { planningStage, replicationStage, titleOf } from "../../../course/stages.ts"
 import { formatLocation } from "../../../lib/location.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import { stageAfter } from "../../projects.ts"
-import type { Experiment, ShownFailure, Verdict } from "../../protocol.ts"
+import type { Experiment, Verdict } from "../../protocol.ts"
 import { sectionAt } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
-import { FailureView } from "./failure.tsx"
+import { Evidence, FailureHeading } from "./failure.tsx"
+import { OpenHints } from "./hints.tsx"
 import { LinkedText, LocationLink } from "./linked-text.tsx"
+import { BeforeVerdict } from "./loading.tsx"
 
 export function TestResults({ session }: SessionProps) {
-  const { verdict, problem } = session.tests.state
+  const { verdict, status, openHints } = session.tests.state
+
+  // Another failure is read from its top, unless the student is in the middle of a hint.
+  const panel = useRef<HTMLDivElement>(null)
+  useLayoutEffect(() => {
+    if (openHints.length === 0) panel.current?.scrollTo(0, 0)
+  }, [verdict?.failure?.id])
 
   return (
-    <div id="tests" class="panel" tabindex={0} role="region" aria-label="Tests" data-over={verdict?.isOver === true}>
-      {problem === undefined ? (
-        <>
-          <ProgressView session={session} />
-          {verdict?.undecided && <UndecidedView session={session} {...verdict.undecided} />}
-          <NextStep session={session} />
-          <TypeProblems session={session} />
-          {verdict?.notes.map((note) => (
-            <p key={note} class="note">
-              <LinkedText session={session} text={note} />
-            </p>
-          ))}
-        </>
-      ) : (
+    <div
+      ref={panel}
+      id="tests"
+      class="panel"
+      tabindex={0}
+      role="region"
+      aria-label="Tests"
+      data-over={status.kind === "tested"}
+    >
+      {status.kind === "stopped" && (
         <p role="alert">
-          {problem} <RunAgain session={session} />
+          {status.message} <RunAgain session={session} />
         </p>
       )}
+      {verdict ? <VerdictView session={session} verdict={verdict} /> : <BeforeVerdict session={session} />}
+    </div>
+  )
+}
+
+function VerdictView({ session, verdict }: SessionProps & { readonly verdict: Verdict }) {
+  const { failure, undecided, isDone, notes } = verdict
+  const experiment = failure?.experiment && !session.hasDone(failure.experiment) ? failure.experiment : undefined
+  const shown = isDone || experiment ? undefined : failure
+
+  return (
+    <div class={session.tests.isOutdated ? "verdict outdated" : "verdict"}>
+      <ProgressView {...verdict} />
+      {undecided && <UndecidedView session={session} {...undecided} />}
+      {isDone && <Done session={session} />}
+      {!isDone && experiment && <ExperimentView session={session} experiment={experiment} />}
+      {shown && <FailureHeading session={session} shown={shown} />}
+      <OpenHints session={session} />
+      {shown && <Evidence session={session} shown={shown} />}
+      <TypeProblems session={session} />
+      {notes.map((note) => (
+        <p key={note} class="note">
+          <LinkedText session={session} text={note} />
+        </p>
+      ))}
     </div>
   )
 }
 
 function RunAgain({ session }: SessionProps) {
-  return <button onClick={() => void session.tests.run(session.state.stage)}>Run the tests again</button>
+  return <button onClick={() => void session.tests.run()}>Run the tests again</button>
 }
 
-function ProgressView({ session }: SessionProps) {
-  const { verdict, hasRun } = session.tests.state
-  const waiting = hasRun ? "Testing …" : "Loading the tests. You can begin to read and write meanwhile."
-
+function ProgressView(verdict: Verdict) {
   return (
     <div class="progress">
-      <b role="status">{verdict?.isOver ? formatSummary(verdict) : waiting}</b>
-      {verdict?.failure?.doesNotLoad !== true &&
-        verdict?.groups.map(({ id, tests }) => (
-          <span
-            key={id}
-            class="group"
-            role="img"
-            aria-label={describeGroup(id, tests)}
-            title={describeGroup(id, tests)}
-          >
-            {id}
-            {tests.map((test) => (
-              <i key={test.id} class={test.status} />
-            ))}
-          </span>
-        ))}
+      <b role="status">{formatSummary(verdict)}</b>
+      {verdict.groups.map(({ id, tests }) => (
+        <span
+          key={id}
+          class="group"
+          role="img"
+          translate={false}
+          aria-label={describeGroup(id, tests)}
+          title={describeGroup(id, tests)}
+        >
+          {id}
+          {tests.map((test) => (
+            <i key={test.id} class={test.status} />
+          ))}
+        </span>
+      ))}
     </div>
   )
 }
 
-function formatSummary({ failure, summary, isDone }: Verdict): string {
-  if (failure?.doesNotLoad) return "No test could run"
+export function formatSummary({ summary, isDone }: Verdict): string {
   return isDone ? "All required tests pass" : summary.replace(/^(\d+ of \d+ tests)(?! pass)/, "$1 pass")
 }
 
@@ -92,28 +118,6 @@ function UndecidedView({ session, id, summary, location }: SessionProps & NonNul
         )}
         <RunAgain session={session} />
       </p>
-    </div>
-  )
-}
-
-function NextStep({ session }: SessionProps) {
-  const { verdict, earlierFailure } = session.tests.state
-  if (verdict?.isDone) return <Done session={session} />
-
-  // Until a run is over, a failure of an earlier step may still come, so an experiment may not be due yet.
-  const isSpoiler = ({ experiment }: ShownFailure): boolean => experiment !== undefined && !session.hasDone(experiment)
-  const isDue = verdict?.failure !== undefined && (verdict.isOver || !isSpoiler(verdict.failure))
-
-  const failure = isDue ? verdict.failure : earlierFailure
-  if (!failure) return null
-
-  return (
-    <div class={isDue ? "next-step" : "next-step outdated"} inert={!isDue}>
-      {failure.experiment && isSpoiler(failure) ? (
-        <ExperimentView session={session} experiment={failure.experiment} />
-      ) : (
-        <FailureView key={failure.id} session={session} shown={failure} />
-      )}
     </div>
   )
 }
@@ -174,7 +178,7 @@ function BuiltRaft({ session }: SessionProps) {
         you can run it as real servers, and go on to write the fuzzer, a simulator and a database.
       </p>
       <p class="actions">
-        <button class="next" onClick={() => void session.run({ kind: "lab", name: undefined }, "npx workshop lab")}>
+        <button class="next" onClick={() => void session.openLab()}>
           Stop a leader in the lab
         </button>
         <button popovertarget="download">Take your work to a clone</button>
@@ -183,10 +187,10 @@ function BuiltRaft({ session }: SessionProps) {
   )
 }
 
-/** Code with type errors may well pass its tests, so the list is folded. `FailureView` names a likely cause. */
+/** Code with type errors may well pass its tests, so the list is folded. `Evidence` names a likely cause. */
 function TypeProblems({ session }: SessionProps) {
-  const { typeProblems, verdict } = session.tests.state
-  if (typeProblems.length === 0 || verdict?.failure?.doesNotLoad) return null
+  const { typeProblems } = session.tests.state
+  if (typeProblems.length === 0) return null
 
   return (
     <details>

@@ -3,6 +3,7 @@ import { render } from "preact"
 import { createQueue } from "../../../lib/concurrency.ts"
 import { editor, clearPage, isFramed, messageOf, onSave } from "../../shared/page/common.ts"
 import { uncoverNarration } from "../../shared/page/frame.tsx"
+import { importRaft } from "../../lab/page/fetch-replay.ts"
 import { guide } from "../guide.ts"
 import { findLevel, levels } from "../levels/index.ts"
 import type { Level } from "../level.ts"
@@ -136,4 +137,9 @@ if (!isStaticSite) {
   addToProgress("won", won)
 }
 
-await run(openAddress)
+if (editor) {
+  const rafts = isStaticSite ? [guide, ...levels].flatMap(({ raft, real }) => [raft, real]) : []
+  editor.adoptPage(document, Promise.all(rafts.map(importRaft)))
+} else {
+  await run(openAddress)
+}

@@ -4,10 +4,11 @@ import { fromLink, newScene, programInScenes, raftForStudent, sizes } from "../.
 import { clearPage, editor, messageOf, onSave, pageData } from "../../shared/page/common.ts"
 import { closePanel } from "../../shared/page/panel.tsx"
 import type { LabData } from "../lab-files.ts"
+import { importRaft } from "./fetch-replay.ts"
 import { LabSession, type SavedSession } from "./lab-session.ts"
 import { Lab } from "./lab.tsx"
 
-const data: LabData = { ...(pageData as LabData), ...structuredClone(editor?.lab) }
+const data = pageData as LabData
 const page = clearPage()
 const session = new LabSession(data, () => render(<Lab session={session} />, page))
 
@@ -44,6 +45,7 @@ document.addEventListener("keydown", (event) => {
  * (with `&step=39`, at that step), and `servers=5` is free play. Default: what the lab was started with.
  */
 async function openAddress(): Promise<void> {
+  Object.assign(data, structuredClone(editor?.lab))
   closePanel()
   session.set({ notice: null })
 
@@ -103,7 +105,15 @@ addEventListener("beforeunload", () => {
   history.replaceState(replay.actions.length > 0 ? { startedWith, saved } : null, "")
 })
 
-if (editor || !data.isStaticSite) onSave(() => void session.rerun())
+const rerunOnSave = (): void => onSave(() => void session.rerun())
 
-const remembered = history.state as { readonly startedWith: string; readonly saved: SavedSession } | null
-void (remembered?.startedWith === startedWith ? session.restore(remembered.saved) : openAddress())
+if (editor) {
+  const rafts = data.isStaticSite ? ["reference", "reference-11", ...data.changed.map(({ id }) => id)] : []
+  editor.adoptPage(document, Promise.all(rafts.map(importRaft)))
+  addEventListener("hashchange", rerunOnSave, { once: true })
+} else {
+  if (!data.isStaticSite) rerunOnSave()
+
+  const remembered = history.state as { readonly startedWith: string; readonly saved: SavedSession } | null
+  void (remembered?.startedWith === startedWith ? session.restore(remembered.saved) : openAddress())
+}

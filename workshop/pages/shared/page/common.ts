@@ -1,5 +1,6 @@
 /** What the game, the lab, the traffic light and the live cluster share: data, theme, and requests to the server. */
 import { surroundingEditor } from "./editor-frame.ts"
+import { allowTranslation } from "./translation.ts"
 
 /** The data that `pageFiles` has embedded in the page. */
 export const pageData: unknown = JSON.parse(document.getElementById("data")?.textContent ?? "{}")
@@ -52,6 +53,7 @@ export function clearPage(): HTMLElement {
   if (!page) throw new Error("index.html has no element #page")
 
   page.replaceChildren()
+  allowTranslation(page)
   return page
 }
 
@@ -91,7 +93,7 @@ export async function postAboutOwnCode(request: unknown): Promise<unknown> {
  * not listen, or a few of them would keep every other page from loading.
  */
 export function onSave(listener: () => void): void {
-  editor?.onChange(window, listener)
+  editor?.onChange(listener)
   if (isFramed) return
 
   let events = document.hidden ? undefined : listenForSaves(listener)

@@ -10,10 +10,16 @@ export interface EditorForFrames {
   readonly lab: { readonly scene: Scene; readonly raft: string; readonly hasTest: boolean }
   /** Answers a request of the lab or the game with the code in the editor. */
   answer(request: unknown): Promise<{ readonly response: unknown } | { readonly error: string }>
-  /** Calls `listener` whenever the student pauses after a change, for as long as `frame` exists. */
-  onChange(frame: Window, listener: () => void): void
+  /** Calls `listener` whenever the student's changed code has been tested. */
+  onChange(listener: () => void): void
   /** Moves the editor's cursor to this line. */
   show(location: Location): void
+  /**
+   * Tells the editor that the lab or the game has started. The editor loads them ahead of time, so they open nothing
+   * until it sends them a `hashchange`.
+   * @param ready  settles when the page no longer needs the network
+   */
+  adoptPage(page: Document, ready: Promise<unknown>): void
   /** Turns the commands and links of a lesson into the editor's own. */
   adoptLesson(page: Document): void
 }

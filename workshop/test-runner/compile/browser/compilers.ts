@@ -10,9 +10,9 @@ import { courseFolder, isFile, join, readText } from "../../../lib/host/browser/
 
 let starting: Promise<void> | undefined
 
-/** Downloads and starts esbuild, unless that has been done. */
-export function startCompiler(): Promise<void> {
-  starting ??= initialize({ wasmURL: new URL("esbuild.wasm", location.href), worker: false })
+/** Starts esbuild, unless that has been done. The editor's worker calls this before it compiles anything. */
+export function startCompiler(wasmModule: WebAssembly.Module): Promise<void> {
+  starting ??= initialize({ wasmModule, worker: false })
   return starting
 }
 
@@ -44,12 +44,10 @@ const filesInMemory: esbuild.Plugin = {
 }
 
 export async function withBundler<T>(attempt: (bundle: typeof esbuild.build) => Promise<T>, _hasLimits: boolean) {
-  await startCompiler()
   return await attempt((options) => build({ ...options, plugins: [...(options.plugins ?? []), filesInMemory] }))
 }
 
 export async function transform(text: string, options: esbuild.TransformOptions): Promise<string> {
-  await startCompiler()
   const { code } = await transformText(text, options)
   return code
 }

@@ -8,8 +8,15 @@ export const availableParallelism = (): number => navigator.hardwareConcurrency
 
 export const canMeasureTime = (): Promise<boolean> => Promise.resolve(false)
 
+let suitesScript = ""
+
+/** The editor's worker calls this before it runs any test. */
+export function provideSuites(url: string): void {
+  suitesScript = url
+}
+
 export function createSuiteHost(_folder: string, _options: RunnerOptions): SuiteHost {
-  return { start: ({ n }) => Promise.resolve(new SuiteWorker(`suite-${n}.js`)), bundle }
+  return { start: ({ n }) => Promise.resolve(new SuiteWorker(suitesScript, n)), bundle }
 }
 
 /** Unlike Node's version, this has no server to bundle, and does not imitate the grader's sandbox. */

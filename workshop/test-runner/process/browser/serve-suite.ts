@@ -4,34 +4,24 @@ import { forwardConsole, loadTask, runTask } from "../worker-tasks.ts"
 import { listenToProbes } from "../../suite/call-trace.ts"
 import { tests } from "../../suite/test.ts"
 import { startHeartbeats } from "../../suite/keep-alive.ts"
+import { printAllWithLog, withPrintLimit } from "../../../lib/host/browser/console.ts"
 import { writeFile } from "../../../lib/host/browser/files.ts"
 import type { SuiteWorkerRequest } from "./suite-worker.ts"
 
 /** The project can replace the global function, so this keeps the original. */
 const report: (message: SuiteReport) => void = postMessage.bind(globalThis)
 
-/**
- * A test that runs alone forwards all that it prints. A terminal can take that from an endless loop, but not a page.
- */
-const maxPrintedCharacters = 20_000
-
-/** How much the current task has printed. */
-let printedCharacters = 0
-
-function forwardPrinted(text: string): void {
-  if (printedCharacters > maxPrintedCharacters) return
-
-  printedCharacters += text.length + 1
-  report({ printed: text.slice(0, maxPrintedCharacters) })
-  if (printedCharacters > maxPrintedCharacters) report({ printed: "(The rest is left out.)" })
-}
+/** Each task gets a limit of its own. */
+const createPrinter = () => withPrintLimit((printed) => report({ printed }))
+let print = createPrinter()
 
 export function serve(): void {
   // An error that the project throws in a callback must not look like a fault of the worker. A test reports it.
   addEventListener("error", (event) => event.preventDefault())
   addEventListener("unhandledrejection", (event) => event.preventDefault())
 
-  forwardConsole(forwardPrinted)
+  forwardConsole((text) => print(() => text))
+  printAllWithLog()
   listenToProbes()
   startHeartbeats((callLimit) => report({ callLimit }))
 
@@ -40,7 +30,7 @@ export function serve(): void {
 }
 
 async function handle({ task, files }: SuiteWorkerRequest): Promise<SuiteReport> {
-  printedCharacters = 0
+  print = createPrinter()
   for (const [path, text] of files) writeFile(path, text)
 
   if ("load" in task) return await loadTask(task.load)

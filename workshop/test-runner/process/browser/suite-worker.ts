@@ -33,15 +33,17 @@ export class SuiteWorker implements RunningSuite {
   readonly #died: Promise<never>
   #die: (cause: Error) => void = () => undefined
   #onReport: (report: SuiteReport) => void = () => undefined
+  /** What the project has printed while it was loading. It is passed on with the next test. */
+  readonly #printedOnLoad: string[] = []
 
-  /** @param script  relative to the script that is running */
-  constructor(script: string) {
+  /** @param script  the URL of the script that has all suites */
+  constructor(script: string, project: number) {
     this.#died = new Promise((_, reject) => {
       this.#die = reject
     })
     this.#died.catch(() => undefined) // not an unhandled rejection: the next request reports it
 
-    this.#worker = new Worker(new URL(script, location.href), { type: "module" })
+    this.#worker = new Worker(script, { type: "module", name: String(project) })
     this.#worker.onmessage = ({ data }: MessageEvent<SuiteReport>) => this.#onReport(data)
     this.#worker.onerror = () => this.end(new Error("the tests could not be loaded"))
 
@@ -54,11 +56,15 @@ export class SuiteWorker implements RunningSuite {
 
     const builds = [settings, ...Object.values(settings.byTest)].filter((build) => "module" in build)
     const files = new Map(builds.map(({ module }) => [module, readText(module)]))
-    await this.#ask({ task: { load: settings }, files }, (report) => ("loaded" in report ? true : undefined))
+    await this.#ask({ task: { load: settings }, files }, (report) => {
+      if ("printed" in report) this.#printedOnLoad.push(`${report.printed}\n`)
+      return "loaded" in report ? true : undefined
+    })
   }
 
   async run(id: string, onPrinted: (text: string) => void): Promise<TestReport> {
     this.isFresh = false
+    for (const text of this.#printedOnLoad.splice(0)) onPrinted(text)
 
     return await this.#ask({ task: { run: id }, files: new Map() }, (report) => {
       if ("printed" in report) onPrinted(`${report.printed}\n`)

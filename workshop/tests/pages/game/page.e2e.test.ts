@@ -292,6 +292,6 @@ test("each level loads at most 300 kB, compressed", () => {
   const page = ["play.html", "game.js", "game.css", "inter.woff2"].map(sizeOf).reduce((a, b) => a + b)
 
   for (const { raft, real } of levels) {
-    expect(page + sizeOf(`raft-${raft}.js`) + sizeOf(`raft-${real}.js`)).toBeLessThan(300_000)
+    expect(page + sizeOf("tools.js") + sizeOf(`raft-${raft}.js`) + sizeOf(`raft-${real}.js`)).toBeLessThan(300_000)
   }
 })

@@ -1,0 +1,56 @@
+/** Is to the lab and the game in the editor's frames what their local server is elsewhere. */
+import { newScene, raftForStudent } from "../../raft/scenes/scene.ts"
+import { messageOf } from "../../pages/shared/page/common.ts"
+import type { EditorForFrames } from "../../pages/shared/page/editor-frame.ts"
+import type { Texts } from "../protocol.ts"
+import type { TaskRunner } from "./task-runner.ts"
+
+type LabSetup = EditorForFrames["lab"] & { readonly test: string | undefined }
+
+const freePlay: LabSetup = { scene: newScene(3), raft: "mine", hasTest: false, test: undefined }
+
+export class FrameBackend {
+  lab = freePlay
+
+  readonly #runner: TaskRunner
+  readonly #listeners: (() => void)[] = []
+
+  constructor(runner: TaskRunner) {
+    this.#runner = runner
+  }
+
+  /**
+   * @param name  a scene or a test. Default: free play
+   * @throws Error if there is no such scene
+   */
+  async setUpLab(name: string | undefined): Promise<void> {
+    const isTest = /^\d+[a-z]\.\d+$/.test(name ?? "")
+    if (name === undefined || isTest) {
+      this.lab = { ...freePlay, hasTest: isTest, test: name }
+      return
+    }
+
+    const scene = await this.#runner.run({ kind: "scene", name })
+    this.lab = { ...freePlay, scene, raft: raftForStudent(scene) }
+  }
+
+  async answer(request: unknown): ReturnType<EditorForFrames["answer"]> {
+    try {
+      return { response: await this.#runner.run({ kind: "page", request, test: this.lab.test }) }
+    } catch (error) {
+      return { error: messageOf(error) }
+    }
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /** The frames run the code that was last tested, so one can step through the lab with a line half typed. */
+  useCode(testedCode: Texts | undefined): void {
+    if (testedCode === this.#runner.pinnedCode) return
+
+    this.#runner.pinnedCode = testedCode
+    for (const listener of this.#listeners) listener()
+  }
+}

@@ -1,0 +1,87 @@
+/** The pane below the code: its tabs, one line about the code as it is now, and the panels. */
+import type { ComponentChildren } from "preact"
+import type { ResultsPanel, SessionProps } from "../editor-session.ts"
+import type { CodeError } from "../test-watcher.ts"
+import { Console, countLines, printedIn } from "./console.tsx"
+import { describeLine, LocationLink } from "./linked-text.tsx"
+import { Output } from "./output.tsx"
+import { formatSummary, TestResults } from "./test-results.tsx"
+
+/** All panels stay in the page, so that each keeps its place while another is shown. */
+export function Results({ session, children }: SessionProps & { readonly children: ComponentChildren }) {
+  const { panel } = session.state
+  const printedLines = countLines(printedIn(session))
+
+  const tab = (name: ResultsPanel, label: ComponentChildren) => (
+    <button aria-pressed={panel === name} onClick={() => session.showPanel(name)}>
+      {label}
+    </button>
+  )
+
+  return (
+    <section id="results" aria-label="Results">
+      <div class="bar">
+        <div class="tabs">
+          {tab("tests", "Tests")}
+          {tab(
+            "console",
+            <>Console {printedLines > 0 && <b class="count">{printedLines.toLocaleString("en-US")}</b>}</>,
+          )}
+          {session.commands.output && tab("output", "Output")}
+        </div>
+        <div id="status" data-kind={session.tests.state.status.kind}>
+          {session.tests.isOutdated && <span class="out-of-date">Out of date</span>}
+          <Status session={session} />
+        </div>
+        {children}
+      </div>
+      <div class="panels" data-shown={panel}>
+        <TestResults session={session} />
+        <Console session={session} />
+        <Output session={session} />
+      </div>
+    </section>
+  )
+}
+
+function Status({ session }: SessionProps) {
+  const { status, verdict } = session.tests.state
+
+  switch (status.kind) {
+    case "changed":
+      return null
+    case "tested": {
+      const areTestsInView = session.state.panel === "tests" && session.rows.folded !== "second"
+      return verdict && !areTestsInView && <p>{formatSummary(verdict)}</p>
+    }
+    case "running":
+      return status.total > 0 && <p>{`Testing, ${status.decided} of ${status.total}`}</p>
+    case "stopped":
+      return <p>The tests could not run.</p>
+    case "does-not-load":
+      return <ErrorLine session={session} error={status} />
+    case "half-typed":
+      return (
+        <>
+          <ErrorLine session={session} error={status} />
+          <button class="link" title="Ctrl-S" onClick={() => void session.tests.run()}>
+            Test anyway
+          </button>
+        </>
+      )
+  }
+}
+
+/** If the line is too long, it unfolds under the pointer and with the focus. */
+function ErrorLine({ session, error: { location, message } }: SessionProps & { readonly error: CodeError }) {
+  return (
+    <div class="error-line" role="status">
+      <p tabindex={-1}>
+        <LocationLink session={session} location={location}>
+          {describeLine(location, session)}
+        </LocationLink>
+        : {message}
+      </p>
+    </div>
+  )
+}
