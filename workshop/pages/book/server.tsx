@@ -11,6 +11,7 @@ import type { After } from "../../lib/clean-up.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { formatDocument, Styles } from "../shared/document.tsx"
 import type { FindFile, ListenOptions } from "../shared/http-server.ts"
+import type { SiteData } from "../shared/navigation.ts"
 import { sharedFile, standaloneStyles } from "../shared/page-files.ts"
 import { builderFor, ServedBook } from "./served-book.ts"
 import { bookSources } from "./sources.ts"
@@ -31,8 +32,10 @@ export async function serveCourse(
   lab: Lab,
   book?: ServedBook,
 ): Promise<string> {
+  const site = { hasEditor: findInEditor !== undefined }
+
   const find: FindFile = async (path) => {
-    if (path.startsWith("lab/")) return await findBesideLab(path.slice("lab/".length))
+    if (path.startsWith("lab/")) return await findBesideLab(path.slice("lab/".length), site)
     if (path.startsWith("editor/")) return await findInEditor?.(path)
 
     const deck = /^slides\/([\w-]+)\.html$/.exec(path)?.[1]
@@ -52,16 +55,16 @@ export async function serveCourse(
       .catch((error: unknown) => formatNotice("The book could not be built", messageOf(error)))
   }
 
-  return await serveLab(after, listenOptions, lab, { ...(await gameBackend()), find })
+  return await serveLab(after, listenOptions, lab, { ...site, ...(await gameBackend(site)), find })
 }
 
 /**
  * Finds the files in `lab/` that the book links to but the lab does not serve: the traffic light, and a notice for a
  * missing game.
  */
-const findBesideLab: FindFile = async (name) => {
+async function findBesideLab(name: string, site: SiteData): Promise<string | Uint8Array | undefined> {
   const isOfTrafficLight = ["traffic-light.html", "crossing.js", "crossing.css"].includes(name)
-  if (isOfTrafficLight) return (await staticCrossingFiles()).get(name)
+  if (isOfTrafficLight) return (await staticCrossingFiles(site)).get(name)
   if (name !== gamePage) return undefined
 
   return formatNotice(

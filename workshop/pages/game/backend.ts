@@ -12,6 +12,7 @@ import { hasStartedNothing } from "../../test-runner/progress/progress.ts"
 import { saveWin, wonLevels } from "../../test-runner/progress/saved-results.ts"
 import { changedRafts, raftText } from "../../raft/loader/changed-rafts.ts"
 import { evaluateRaft } from "../../raft/scenes/load-raft.ts"
+import type { SiteData } from "../shared/navigation.ts"
 import { pageFiles } from "../shared/page-files.ts"
 import { handleGameRequest, loadRaftPair, type GameResponses } from "./requests.ts"
 import { playGame } from "./game.ts"
@@ -22,11 +23,9 @@ import { tryOnYours, type YourRaftVerdict } from "./your-raft.ts"
 import type { OtherPages } from "../lab/lab-server.ts"
 
 /** The data embedded in the game's page. */
-export interface GameData {
+export interface GameData extends SiteData {
   /** Whether the page is on the static website. That has no backend, so Raft runs in the browser. */
   readonly isStaticSite: boolean
-  /** Whether the static website has the editor. A class's site does not. */
-  readonly hasEditor?: boolean
   /** Whether the student had not started any project when the backend was started. */
   readonly isNewcomer?: boolean
   /** The names of the projects' folders, in order. */
@@ -65,9 +64,11 @@ export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
  * Returns the game's files and request handler, for the lab's HTTP server. A kit without suites has no planted bugs, so
  * it gets no files.
  */
-export async function gameBackend(): Promise<OtherPages> {
+export async function gameBackend(site: SiteData): Promise<OtherPages> {
   const hasRafts = changedRafts().length > 0
-  const files = hasRafts ? await gameFiles({ isStaticSite: false, isNewcomer: hasStartedNothing() }) : new Map()
+  const files = hasRafts
+    ? await gameFiles({ ...site, isStaticSite: false, isNewcomer: hasStartedNothing() })
+    : new Map()
   return { files, handle: answerGame }
 }
 

@@ -9,13 +9,14 @@ import { bundleEntryText } from "../../raft/loader/loader.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
 import { newScene, type Scene } from "../../raft/scenes/scene.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
+import type { SiteData } from "../shared/navigation.ts"
 import { pageFiles } from "../shared/page-files.ts"
 import { readRuleBook, type RuleBook } from "./rule-book.ts"
 import { crossingFiles } from "./traffic-light/crossing-files.ts"
 import { loadCrossingGraph } from "./traffic-light/crossing-graph.ts"
 
 /** The data embedded in the lab page. */
-export interface LabData {
+export interface LabData extends SiteData {
   readonly scene: Scene
   /** The Raft to run the scene on. `scene.raft` is the Raft that the scene's notes describe. */
   readonly raft: string
@@ -41,7 +42,7 @@ const labPage = {
   stylesheet: "lab.css",
 }
 
-type LabSetup = Pick<LabData, "scene" | "raft" | "isStaticSite"> & Partial<Pick<LabData, "hasTest">>
+type LabSetup = Pick<LabData, "scene" | "raft" | "isStaticSite" | "hasEditor"> & Partial<Pick<LabData, "hasTest">>
 
 export async function labFiles(setup: LabSetup): Promise<Files> {
   const pageData: LabData = {
@@ -59,17 +60,17 @@ export async function labFiles(setup: LabSetup): Promise<Files> {
  * Returns the built site's `lab/` folder. The site has no server, so the reference Raft implementations run in the
  * browser.
  */
-export async function staticLabFiles(): Promise<Files> {
-  const lab = await labFiles({ scene: newScene(3), raft: "mine", isStaticSite: true })
-  const crossing = await staticCrossingFiles()
+export async function staticLabFiles(site: SiteData = {}): Promise<Files> {
+  const lab = await labFiles({ ...site, scene: newScene(3), raft: "mine", isStaticSite: true })
+  const crossing = await staticCrossingFiles(site)
   const rafts = await raftModules()
   return inFolder("lab", [...lab, ...crossing, ...rafts])
 }
 
 /** The traffic light as the book embeds it: the reference solution, and one with a planted bug. */
-export async function staticCrossingFiles(): Promise<Files> {
+export async function staticCrossingFiles(site: SiteData = {}): Promise<Files> {
   const graphs = await Promise.all(["reference", "green-before-red"].map(loadCrossingGraph))
-  return await crossingFiles({ graphs, isStaticSite: true }, "traffic-light.html")
+  return await crossingFiles({ ...site, graphs, isStaticSite: true }, "traffic-light.html")
 }
 
 /**

@@ -11,6 +11,7 @@ import { crossingFiles } from "./traffic-light/crossing-files.ts"
 import { loadCrossingGraph } from "./traffic-light/crossing-graph.ts"
 import { labFiles } from "./lab-files.ts"
 import { serve, type FindFile, type ListenOptions, type ServeOptions } from "../shared/http-server.ts"
+import type { SiteData } from "../shared/navigation.ts"
 import { inFolder, type Files } from "../../lib/files.ts"
 import { isPath, labBackend, type Lab } from "./backend.ts"
 
@@ -37,7 +38,7 @@ async function serveAndWatch(
 }
 
 /** The other pages on the lab's server, so that each can link to the others. */
-export interface OtherPages {
+export interface OtherPages extends SiteData {
   /** Served beside the lab's own files. */
   readonly files: Files
   readonly find?: FindFile
@@ -56,8 +57,9 @@ export async function serveLab(
   otherPages: OtherPages,
 ): Promise<string> {
   const { scene, raft = scene.raft } = lab
+  const { hasEditor = false } = otherPages
 
-  const labPageFiles = await labFiles({ scene, raft, isStaticSite: false, hasTest: lab.test !== undefined })
+  const labPageFiles = await labFiles({ scene, raft, isStaticSite: false, hasEditor, hasTest: lab.test !== undefined })
   const files = inFolder("lab", [...labPageFiles, ...otherPages.files])
 
   const backend = labBackend({ ...lab, raft })

@@ -6,10 +6,23 @@ export const courseTitle = "Raft, in eleven projects"
 export const siteDescription = "Build the Raft consensus algorithm in eleven projects. Then try to break it."
 
 /** The paths are relative to the front page. */
-export const navigation = [
+const links = [
   { text: "Introduction", path: "docs/learn/introduction.html" },
   { text: "Projects", path: "projects/01-kv-server/" },
+  { text: "Editor", path: "editor/" },
   { text: "Game", path: "lab/play.html" },
   { text: "Lab", path: "lab/index.html" },
   { text: "Docs", path: "docs/" },
 ] as const
+
+export type NavigationLink = (typeof links)[number]
+
+/** What a page with this header must know about the site around it. */
+export interface SiteData {
+  /** Whether the editor is served beside the page. A kit and a class's site have none. Default: no. */
+  readonly hasEditor?: boolean
+}
+
+export function navigationLinks({ hasEditor = false }: SiteData): readonly NavigationLink[] {
+  return links.filter(({ text }) => hasEditor || text !== "Editor")
+}

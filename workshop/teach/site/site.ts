@@ -30,11 +30,12 @@ export async function siteFiles({ forStudents, hasSuites = true, address }: Site
   for (const [path, complaint] of book.unrendered) throw new UsageError(`${path} cannot be rendered:\n${complaint}`)
 
   // The editor contains the suites of projects 3 to 7, which an instructor may have withheld.
-  const editor = forStudents ? [] : await editorFiles({ isInClone: false })
-  const game = await gameFiles({ isStaticSite: true, hasEditor: !forStudents })
+  const hasEditor = !forStudents
+  const editor = hasEditor ? await editorFiles({ isInClone: false }) : []
+  const game = await gameFiles({ isStaticSite: true, hasEditor })
   const files: Files = new Map([
     ...book.files,
-    ...(await staticLabFiles()),
+    ...(await staticLabFiles({ hasEditor })),
     ...inFolder("lab", game),
     ...editor,
     ...(forStudents ? [] : await linkedSlides()),

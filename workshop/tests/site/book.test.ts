@@ -198,6 +198,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
         links: await page.locator("#site-links a, .VPNavBarMenu a:not([href^=http])").allTextContents(),
       })
       const inGame = await look()
+      expect(inGame.links).toContain("Editor")
 
       await page.goto(addressOf(`lab/play.html#late-post/${findLevel("late-post")?.solution ?? ""}`))
       await page.locator("#reveal").click()

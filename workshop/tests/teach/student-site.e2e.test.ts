@@ -58,6 +58,11 @@ test("the students' site has no editor, whose suites that search would find", as
   expect([...files.keys()].filter((path) => path.startsWith("editor/"))).toEqual([])
   const linksToEditor = [...files].filter(([path, text]) => path.endsWith(".html") && /href="[./]*editor\//.test(text))
   expect(linksToEditor.map(([path]) => path)).toEqual([])
+
+  // These pages render their navigation in the browser.
+  for (const name of ["index", "play", "traffic-light"]) {
+    expect(files.get(`lab/${name}.html`), name).toContain('"hasEditor":false')
+  }
 })
 
 test("the students' site has none of the instructor's files, and no page for instructors", () => {

@@ -37,7 +37,7 @@ export function BuildIt({ project = 1 }: ProjectProps) {
   const page = pageOf(project)
   if (!isStaticSite || hasEditor) {
     return (
-      <a class="button" href={hasEditor ? "../editor/" : page}>
+      <a class="button" href={isStaticSite ? "../editor/" : page}>
         Now build it
       </a>
     )

@@ -2,11 +2,12 @@
 import { join } from "node:path"
 import type { Files } from "../../../lib/files.ts"
 import { root } from "../../../lib/root.ts"
+import type { SiteData } from "../../shared/navigation.ts"
 import { pageFiles } from "../../shared/page-files.ts"
 import type { CrossingGraph } from "./crossing-graph.ts"
 
 /** The data embedded in the page. */
-export interface CrossingData {
+export interface CrossingData extends SiteData {
   /** If there are several, the reader can choose. */
   readonly graphs: readonly CrossingGraph[]
   readonly isStaticSite: boolean

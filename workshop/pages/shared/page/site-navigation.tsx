@@ -1,8 +1,8 @@
 /** The book's header, for the pages that are served beside it. Its styles are in `site-navigation.css`. */
-import { courseTitle, navigation } from "../navigation.ts"
-import { isFramed, switchTheme } from "./common.ts"
+import { courseTitle, navigationLinks, type NavigationLink, type SiteData } from "../navigation.ts"
+import { isFramed, pageData, switchTheme } from "./common.ts"
 
-export function SiteNavigation({ current }: { readonly current: (typeof navigation)[number]["text"] }) {
+export function SiteNavigation({ current }: { readonly current: NavigationLink["text"] }) {
   if (isFramed) return null // the page around the frame has it
 
   return (
@@ -16,7 +16,7 @@ export function SiteNavigation({ current }: { readonly current: (typeof navigati
         </svg>
       </button>
       <div id="site-links" popover="auto">
-        {navigation.map(({ text, path }) => (
+        {navigationLinks(pageData as SiteData).map(({ text, path }) => (
           <a key={text} href={`../${path}`} aria-current={text === current ? "page" : undefined}>
             {text}
           </a>

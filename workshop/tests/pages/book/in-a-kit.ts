@@ -76,6 +76,7 @@ async function browse(address: string): Promise<void> {
 
   await page.locator("#picture-2 a").click()
   await page.getByText("Does n3 accept n1's message?").waitFor()
+  expect(await page.locator("#site-links a").allTextContents()).not.toContain("Editor")
 
   await page.goto(`${address}lab/`)
   await page.getByText(/04-the-log.index.ts:1/).waitFor()
