@@ -1,0 +1,78 @@
+/** Tests that the built website tells a visitor what it is, and leads them to the editor. */
+import type { Browser, Page, ViewportSize } from "playwright-core"
+import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
+import { hostSite } from "../editor/hosted-site.ts"
+import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
+import { hangTimeoutMs } from "../helpers/clone.ts"
+
+const smallPhone = { width: 360, height: 640 }
+const introduction = "docs/learn/introduction.html"
+const cleanUps: (() => unknown)[] = []
+let site: string
+let browser: Browser
+
+beforeAll(async () => {
+  site = await hostSite((cleanUp) => cleanUps.push(cleanUp))
+  if (hasBrowser) browser = await launchBrowser()
+})
+
+afterAll(async () => {
+  if (hasBrowser) await browser.close()
+  for (const cleanUp of cleanUps) await cleanUp()
+})
+
+async function visit(path: string, viewport: ViewportSize = laptop): Promise<Page> {
+  const page = await browser.newPage({ viewport, reducedMotion: "reduce" })
+  onTestFinished(() => page.close())
+  page.setDefaultTimeout(hangTimeoutMs)
+
+  await page.goto(site + path)
+  await page.waitForFunction("Boolean(document.querySelector('#site') ?? document.querySelector('#app')?.__vue_app__)")
+  await page.evaluate("document.fonts.ready")
+  return page
+}
+
+browserTest.for([smallPhone, phone, laptop])(
+  "at $width pixels, the first screen offers a course and the editor",
+  async (viewport) => {
+    const page = await visit("", viewport)
+
+    expect(await page.locator("#lead").innerText()).toMatch(/free course you implement Raft.*introduction/)
+    expect(await page.locator(".editor-link a:visible").innerText()).toBe("Write Raft in your browser")
+    expect(await page.evaluate(outOfSightScript("#lead, .editor-link"))).toEqual([])
+  },
+)
+
+browserTest.for(["index.html", introduction])("%s has no command for what is one click away", async (path) => {
+  const page = await visit(path)
+  expect(await page.locator("main").textContent()).not.toMatch(/workshop (book|lab|play)|publish/)
+})
+
+browserTest("the introduction's last section offers the editor before the terminal", async () => {
+  const page = await visit(introduction)
+  expect(await page.locator("main").innerText()).toMatch(
+    /Where to go from here.*Write Raft in your browser.*npm start/s,
+  )
+})
+
+const pagesWithNavigation = [
+  "index.html",
+  introduction,
+  "lab/index.html#scene=what-is-proved",
+  "lab/play.html",
+  "lab/traffic-light.html",
+]
+
+browserTest.for(pagesWithNavigation)("the navigation of %s fits, and leads to the editor", async (path) => {
+  const page = await visit(path)
+
+  for (const width of [768, 960, 1200, laptop.width]) {
+    await page.setViewportSize({ ...laptop, width })
+    await expect
+      .poll(() => page.evaluate(outOfSightScript("header :is(a, button)")), { timeout: hangTimeoutMs })
+      .toEqual([])
+  }
+
+  await page.getByRole("link", { name: "Editor", exact: true }).click()
+  await page.locator("#editor").waitFor()
+})
