@@ -43,8 +43,8 @@ export interface SessionProps {
   readonly session: EditorSession
 }
 
-/** In a window of 1280 by 720 pixels, these leave the code 24 rows of 90 characters. */
-const defaultPercent = { lesson: 40, code: 66 }
+/** In a window of 1280 by 720 pixels, these leave the code 25 rows of 90 characters. */
+const defaultPercent = { lesson: 40, code: 68 }
 
 const lastProjectPath = ".workshop/last-project"
 export const bookmarkPath = ({ n }: Stage): string => `.workshop/bookmarks/${n}`

@@ -18,6 +18,7 @@ const options: ts.CompilerOptions = {
   lib: ["lib.es2023.d.ts"],
   types: [],
   module: ts.ModuleKind.ESNext,
+  moduleDetection: ts.ModuleDetectionKind.Force,
   moduleResolution: ts.ModuleResolutionKind.Bundler,
   paths: { "#*": ["/projects/*/index.ts"] },
   allowImportingTsExtensions: true,

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import MarkdownIt from "markdown-it"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { suiteScripts } from "../../editor/build/worker-scripts.ts"
+import { suitesScript } from "../../editor/build/worker-scripts.ts"
 import { filesIn, readFiles } from "../../lib/files.ts"
 import { SharedClone } from "../helpers/clone.ts"
 import { addPrivateFiles, findCopies, findLines, findPrivate, type PublishedTexts } from "./kit/leaks.ts"
@@ -51,7 +51,7 @@ test("the students' site has nothing from a solution or a suite", () => {
 })
 
 test("the students' site has no editor, whose suites that search would find", async () => {
-  const scripts = new Map([...(await suiteScripts())].map(([path, text]) => [path, String(text)]))
+  const scripts = new Map([["suites.js", await suitesScript()]])
   const leakedSuites = findCopies(scripts).map(({ source }) => source.split("/")[1])
   expect(leakedSuites).toEqual(expect.arrayContaining(["05-log-replication", "06-consensus", "07-leader-election"]))
 

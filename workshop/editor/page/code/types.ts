@@ -33,7 +33,8 @@ export function completions(path: string, { types }: EditorSession): Extension {
     return { from, options, validFor: /^[\w$]*$/ }
   }
 
-  return autocompletion({ override: [source], icons: false, defaultKeymap: false })
+  // With fuzzy matching, Enter would turn a name that is not declared yet, such as `lo`, into `globalThis`.
+  return autocompletion({ override: [source], filterStrict: true, icons: false, defaultKeymap: false })
 }
 
 export function descriptions(path: string, session: EditorSession): Extension {

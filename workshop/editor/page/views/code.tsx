@@ -94,7 +94,7 @@ function CodeMirror({ session }: SessionProps) {
     if (offset !== undefined) moveCursor(view, offset)
 
     // On a phone, the focus would open the keyboard over the code that the student wants to see.
-    if (isCodeInFront && matchMedia("(pointer: fine)").matches) view.focus()
+    if (isCodeInFront && !matchMedia("(pointer: coarse)").matches) view.focus()
   }, [shown])
 
   return <div ref={holder} class="codemirror" />

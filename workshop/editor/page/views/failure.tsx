@@ -18,7 +18,7 @@ export function FailureHeading({ session, shown }: FailureProps) {
   const blame = () => void session.run({ kind: "blame", project: session.state.stage.n })
 
   return (
-    <>
+    <div class="heading">
       <h2 class={isUnwritten ? undefined : "bad"}>
         {isUnwritten ? "Next:" : "✘"} {id} <Prose text={title} />
       </h2>
@@ -31,7 +31,7 @@ export function FailureHeading({ session, shown }: FailureProps) {
         {hasRunForLab && <button onClick={() => void session.openLab(id)}>See this test in the lab</button>}
         <HintButton session={session} shown={shown} />
       </p>
-    </>
+    </div>
   )
 }
 
@@ -51,14 +51,18 @@ function GoToLine({ session, location }: SessionProps & { readonly location: Loc
 /** The details that are sentences. The others are values and scenarios, whose spaces and lines matter. */
 const sentences = ["what", "advice"]
 
+/** The details that say what is wrong. A small pane shows only the first few rows, so these come before the scenario. */
+const mismatch = ["what", "compared", "expected", "got"]
+
 export function Evidence({ session, shown }: FailureProps) {
   const { failure, rules, evidence } = shown
   const typeProblems = session.tests.state.typeProblems.filter((problem) => isRelevantTo(problem, failure))
   const isWrong = failure.kind !== "not-written"
+  const mismatchFirst = evidence.toSorted(([a], [b]) => Number(mismatch.includes(b)) - Number(mismatch.includes(a)))
 
   return (
     <dl>
-      {evidence.map(([label, text]) => (
+      {mismatchFirst.map(([label, text]) => (
         <Row key={label} label={label} class={label === "what" && !isWrong ? "" : label}>
           {sentences.includes(label) && !text.includes("npx ") ? (
             <Prose text={text} />
