@@ -31,10 +31,10 @@ export function adoptLesson(page: Document, session: EditorSession): void {
 }
 
 /** Remembers the section that the student is reading, so that the lesson opens there next time. */
-function saveBookmark(page: Document, { work }: EditorSession): void {
+function saveBookmark(page: Document, { work, state }: EditorSession): void {
   const path = pathOf(page.location.href.slice(siteRoot.length))
   const stage = lessonStageOf(path)
-  if (!stage) return
+  if (!stage || path !== pathOf(state.lesson.address)) return
 
   const headings = [...page.querySelectorAll(".vp-doc :is(h2, h3)")]
   const middle = page.documentElement.clientHeight / 2

@@ -41,4 +41,4 @@ addEventListener("beforeunload", (event) => {
   if (hasWork && !session.work.isSaved) event.preventDefault()
 })
 
-void session.start()
+void session.start(history.state as HistoryEntry | null)

@@ -8,7 +8,7 @@ import type { Experiment, Position, Texts } from "../protocol.ts"
 import { CommandRunner } from "./command-runner.ts"
 import { data, sectionAt } from "./data.ts"
 import { FrameBackend } from "./frame-backend.ts"
-import { Frames, type FramedPage, type Pane } from "./loading/frames.ts"
+import { Frames, pathOf, type FramedPage, type Pane } from "./loading/frames.ts"
 import { Loader } from "./loading/loader.ts"
 import { Split } from "./split.ts"
 import { TaskRunner } from "./task-runner.ts"
@@ -25,6 +25,7 @@ export interface HistoryEntry {
   /** The places from which the student has gone to a definition, the latest last. */
   readonly jumps: readonly Position[]
   readonly pane: Pane
+  readonly lesson: FramedPage
   /** A narrow screen has room for either the pane or the code. */
   readonly isCodeInFront: boolean
 }
@@ -33,7 +34,6 @@ interface EditorState extends HistoryEntry {
   readonly stage: Stage
   readonly lab: FramedPage
   readonly game: FramedPage
-  readonly lesson: FramedPage
   readonly panel: ResultsPanel
   readonly notice: string | undefined
 }
@@ -51,6 +51,8 @@ export const bookmarkPath = ({ n }: Stage): string => `.workshop/bookmarks/${n}`
 const experimentPath = ({ id }: Experiment): string => `.workshop/experiments/${id}`
 
 const stageInAddress = (): Stage | undefined => editorStage(Number(location.hash.slice(1)))
+
+const isSamePage = (a: FramedPage, b: FramedPage): boolean => pathOf(a.address) === pathOf(b.address)
 
 export class EditorSession {
   state: EditorState
@@ -72,6 +74,8 @@ export class EditorSession {
 
   /** The page that each project's lesson was at when the student left it. */
   readonly #lessons = new Map<Stage, FramedPage>()
+  /** Whether a jump to a definition has made the history's current entry. */
+  #isAtJump = false
 
   constructor(defaultStage: Stage, draw: () => void) {
     this.#draw = draw
@@ -81,13 +85,15 @@ export class EditorSession {
   }
 
   /** Shows the project, and loads in the background whatever its tests do not need. */
-  async start(): Promise<void> {
+  async start(beforeReload: HistoryEntry | null): Promise<void> {
     this.#enter(this.state.stage)
+    this.restore(beforeReload)
     this.#saveEntry()
 
-    await this.types.start(await this.loader.typeChecker)
+    const typeChecker = await this.loader.typeChecker
+    void this.frames.loadAll()
+    await this.types.start(typeChecker)
     await this.tests.listTypeProblems()
-    await this.frames.loadAll()
   }
 
   set(changes: Partial<EditorState>): void {
@@ -102,13 +108,14 @@ export class EditorSession {
   #navigate(change: () => void, leftAt?: Position): void {
     this.#saveEntry(leftAt)
     history.pushState(null, "")
+    this.#isAtJump = leftAt !== undefined
     change()
     this.#saveEntry()
   }
 
   #saveEntry(position?: Position): void {
-    const { stage, shown, jumps, pane, isCodeInFront } = this.state
-    const entry: HistoryEntry = { shown: position ?? { file: shown.file }, jumps, pane, isCodeInFront }
+    const { stage, shown, jumps, pane, lesson, isCodeInFront } = this.state
+    const entry: HistoryEntry = { shown: position ?? { file: shown.file }, jumps, pane, lesson, isCodeInFront }
     history.replaceState(entry, "", `#${stage.n}`)
   }
 
@@ -116,7 +123,13 @@ export class EditorSession {
   restore(entry: HistoryEntry | null): void {
     const stage = stageInAddress()
     if (stage && stage !== this.state.stage) this.#enter(stage)
-    if (entry) this.set(entry)
+
+    this.#isAtJump = false
+    if (!entry || !this.canShow(entry.shown)) return
+
+    // The student has probably read on since, so a lesson that is open already stays where it is.
+    const { lesson } = isSamePage(entry.lesson, this.state.lesson) ? this.state : entry
+    this.set({ ...entry, lesson })
   }
 
   /** @param address  the lesson's page to show. Default: where the student was reading last */
@@ -154,8 +167,9 @@ export class EditorSession {
     const change = (): void => this.set({ pane, [pane]: page, isCodeInFront: false })
 
     this.columns.unfold("first")
-    if (pane === this.state.pane) change()
+    if (isSamePage(page, this.state[this.state.pane])) change()
     else this.#navigate(change)
+    this.#saveEntry()
   }
 
   showPanel(panel: ResultsPanel): void {
@@ -169,6 +183,7 @@ export class EditorSession {
     this.columns.unfold("second")
     this.rows.unfold("first")
     this.set({ shown: { ...shown }, jumps, isCodeInFront: true })
+    this.#saveEntry()
   }
 
   /** Whether `show` has anything to show for this file. */
@@ -188,7 +203,12 @@ export class EditorSession {
 
   jumpBack(): void {
     const { jumps } = this.state
-    if (jumps.length > 0) this.showCode(jumps.at(-1), jumps.slice(0, -1))
+    if (jumps.length === 0) return
+    this.showCode(jumps.at(-1), jumps.slice(0, -1))
+
+    // Otherwise, each look at a definition would leave a press of the browser's Back button that does nothing.
+    if (this.#isAtJump) history.back()
+    this.#isAtJump = false
   }
 
   /** @param typingAt  the cursor's line, if the student has typed this change */
@@ -228,6 +248,9 @@ export class EditorSession {
         await this.openLab(command.name)
         return
       default:
+        // The command runs the code as it is, so the lab must not show its finding on older code.
+        if (this.tests.state.status.kind === "half-typed") void this.tests.run()
+
         this.showPanel("output")
         await this.commands.run(command)
     }

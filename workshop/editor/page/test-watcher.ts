@@ -68,6 +68,8 @@ export class TestWatcher {
   #version = 0
   /** Where the student has last typed, as long as the cursor is still in that line. */
   #typingAt: Location | undefined
+  /** The type errors that the tests have last run with, in any project. The student has chosen to live with those. */
+  #knownProblems: readonly TypeProblem[] = []
 
   constructor(work: Work, runner: TaskRunner, types: TypeChecker, onChange: () => void) {
     this.#work = work
@@ -128,14 +130,13 @@ export class TestWatcher {
     else await this.run()
   }
 
-  /** A type error that the tests have run with before is one that the student has chosen to live with. */
   async #newTypeProblem({ file, line }: Location): Promise<TypeProblem | undefined> {
     const problems = await this.#types.ask("problems", file)
 
     // The run explains a syntax error better, because it looks for the bracket that is not closed.
     if (problems.some(({ isSyntaxError }) => isSyntaxError)) return undefined
 
-    const known = this.state.typeProblems.map(({ message }) => message)
+    const known = this.#knownProblems.map(({ message }) => message)
     const added = problems.filter(({ message }) => !known.includes(message))
     return added.find((problem) => problem.line === line) ?? added[0]
   }
@@ -179,12 +180,14 @@ export class TestWatcher {
     const version = this.#version
 
     const paths = Object.keys(this.#work.changedFiles).filter(isEditable)
-    const inProject = paths.filter((path) => stageOfFile(path) === this.#stage)
-    const byFile = await Promise.all(inProject.map((path) => this.#types.ask("problems", path)))
+    const byFile = await Promise.all(paths.map((path) => this.#types.ask("problems", path)))
+    if (version !== this.#version) return
+    this.#knownProblems = byFile.flat()
 
     // A mistake that a line makes twice is listed once.
-    const byText = byFile.flat().map((problem) => [`${formatLocation(problem)} ${problem.message}`, problem] as const)
-    if (version === this.#version) this.#set({ typeProblems: [...new Map(byText).values()] })
+    const inProject = this.#knownProblems.filter(({ file }) => stageOfFile(file) === this.#stage)
+    const byText = inProject.map((problem) => [`${formatLocation(problem)} ${problem.message}`, problem] as const)
+    this.#set({ typeProblems: [...new Map(byText).values()] })
   }
 
   #set(changes: Partial<TestsState>): void {
@@ -198,7 +201,7 @@ function toHalfTyped({ file, line, message }: TypeProblem): CodeError {
 }
 
 function toLoadError({ failure, location }: ShownFailure): CodeError {
-  const message = failure.summary.replace("your files do not load: ", "").replace(`${formatLocation(location)}: `, "")
+  const message = failure.summary.replace(`${formatLocation(location)}: `, "")
   return { kind: "does-not-load", location, message }
 }
 

@@ -3,6 +3,7 @@
  * the declarations as the course has written them, with their fields and comments.
  */
 import ts from "typescript"
+import { stageOfFile } from "../projects.ts"
 import type { Description } from "../protocol.ts"
 
 type TypeDeclaration = ts.InterfaceDeclaration | ts.TypeAliasDeclaration
@@ -17,7 +18,11 @@ export function describeName(service: ts.LanguageService, path: string, at: numb
   const definitions = inCourse(service.getDefinitionAtPosition(path, at))
   const named = typesAt(service, definitions)
   const isType = named.length > 0
-  const types = isType ? named : typesAt(service, inCourse(service.getTypeDefinitionAtPosition(path, at)))
+
+  // TypeScript knows no definition for a type such as `Role` or `Term`, which stands for strings or numbers.
+  const inferred = typesAt(service, inCourse(service.getTypeDefinitionAtPosition(path, at)))
+  const ofValue = inferred.length > 0 ? inferred : definitions.flatMap((each) => annotatedTypes(service, each))
+  const types = isType ? named : ofValue
 
   const [definition] = definitions
   const comment = ts.displayPartsToString(info.documentation) || (definition && commentInContract(service, definition))
@@ -51,6 +56,24 @@ function typesAt(service: ts.LanguageService, definitions: readonly ts.Definitio
   )
 }
 
+/** The type that is written after a variable's or a field's name. */
+function annotatedTypes(
+  service: ts.LanguageService,
+  { fileName, textSpan }: ts.DefinitionInfo,
+): readonly TypeDeclaration[] {
+  const findAnnotation = (node: ts.Node): ts.TypeNode | undefined => {
+    const mayHaveOne = ts.isPropertySignature(node) || ts.isParameter(node) || ts.isVariableDeclaration(node)
+    return mayHaveOne && node.name.getStart() === textSpan.start ? node.type : node.forEachChild(findAnnotation)
+  }
+
+  const annotation = service.getProgram()?.getSourceFile(fileName)?.forEachChild(findAnnotation)
+  return annotation ? typesNamedBy(service, annotation) : []
+}
+
+function typesNamedBy(service: ts.LanguageService, node: ts.TypeNode): readonly TypeDeclaration[] {
+  return typesAt(service, inCourse(service.getDefinitionAtPosition(node.getSourceFile().fileName, node.getStart())))
+}
+
 /** What an interface extends, or what an alias stands for. */
 function partsOf(declaration: TypeDeclaration): readonly ts.TypeNode[] {
   if (ts.isInterfaceDeclaration(declaration)) return declaration.heritageClauses?.flatMap(({ types }) => types) ?? []
@@ -65,11 +88,8 @@ function withParts(service: ts.LanguageService, types: readonly TypeDeclaration[
 
   // The loop also visits the types that it adds.
   for (const type of all) {
-    const { fileName } = type.getSourceFile()
-    const definitions = partsOf(type).flatMap(
-      (part) => service.getDefinitionAtPosition(fileName, part.getStart()) ?? [],
-    )
-    for (const part of typesAt(service, inCourse(definitions))) all.add(part)
+    const parts = partsOf(type).flatMap((part) => typesNamedBy(service, part))
+    for (const part of parts) all.add(part)
   }
 
   return [...all]
@@ -84,7 +104,11 @@ function commentInContract(service: ts.LanguageService, { fileName, name, kind }
   const checker = service.getProgram()?.getTypeChecker()
 
   const member = project && checker?.getTypeAtLocation(project).getProperty(name)
-  return ts.displayPartsToString(member?.getDocumentationComment(checker))
+  const comment = ts.displayPartsToString(member?.getDocumentationComment(checker))
+
+  // The comment may name a step or a rule, and the student may be in another project by now.
+  const stage = stageOfFile(fileName.slice(1))
+  return comment === "" || !stage ? comment : `From project ${stage.n}: ${comment}`
 }
 
 /** Leaves out how TypeScript classifies the name, such as "(alias)", and that it was imported. */

@@ -65,26 +65,29 @@ function statusOf(test: TestOutcome): TestStatus["status"] {
   return isWrong(test) ? "failed" : "open"
 }
 
-/** A script for a page. It gives a request to the worker at this URL, which it starts only once, and awaits the end. */
-const askWorkerScript = (url: string, request: WorkerRequest): string => `new Promise((resolve, reject) => {
-  globalThis.worker ??= new Worker(${JSON.stringify(url)}, { type: "module" })
+type Request = Omit<WorkerRequest, "tools">
+
+/** A script for a page. It gives a request to the worker in a folder, which it starts only once, and awaits the end. */
+const askWorkerScript = (folder: string, request: Request): string => `new Promise(async (resolve, reject) => {
+  globalThis.worker ??= new Worker("${folder}/worker.js", { type: "module" })
+  globalThis.compiler ??= await WebAssembly.compileStreaming(fetch("${folder}/esbuild.wasm"))
   worker.onerror = () => reject(new Error("the worker does not load"))
   worker.onmessage = ({ data }) => {
     if (data.kind === "done") resolve(data.result)
     if (data.kind === "failed") reject(new Error(data.message))
   }
-  worker.postMessage(${JSON.stringify(request)})
+  worker.postMessage({ ...${JSON.stringify(request)}, tools: { compiler, suites: "${folder}/suites.js" } })
 })`
 
-/** @param page  any page of the site that has the worker at `workerUrl` */
+/** @param page  any page of the site that has the workers' files at the URL `workerFolder` */
 export async function verdictInBrowser(
   page: Page,
-  workerUrl: string,
+  workerFolder: string,
   stage: Stage,
   work: Texts,
 ): Promise<ComparedVerdict> {
-  const request: WorkerRequest = { id: 1, task: { kind: "watch", project: stage.n }, files: work }
-  const { isDone, groups, failure: first } = await page.evaluate<Verdict>(askWorkerScript(workerUrl, request))
+  const request: Request = { id: 1, task: { kind: "watch", project: stage.n }, files: work }
+  const { isDone, groups, failure: first } = await page.evaluate<Verdict>(askWorkerScript(workerFolder, request))
 
   return {
     isDone,

@@ -26,6 +26,7 @@ test.each([
   ["npx workshop test 4", { kind: "watch", project: 4 }],
   ["npx workshop start 5", { kind: "watch", project: 5 }],
   ["npx workshop test 6e.13 --seed 3000", { kind: "test", project: 6, only: ["6e.13"], seed: 3000, on: "mine" }],
+  ["npx workshop test 6 --test 6e.13 --seed 3", { kind: "test", project: 6, only: ["6e.13"], seed: 3 }],
   ["npx workshop test 5 --on\n  reference", { kind: "test", project: 5, only: [], on: "reference" }],
   ["npx workshop search --servers 4 --seed 7", { kind: "search", servers: 4, seed: 7, schedules: undefined }],
   ["npx workshop simulate --seconds 5 --faults none", { kind: "simulate", seconds: 5, faults: "none", seed: 1 }],

@@ -12,7 +12,7 @@ export class EditorPage {
   /** Opens the editor. `work` is put where an earlier visit would have left it. */
   static async open(context: BrowserContext, address: string, work: Texts = {}): Promise<EditorPage> {
     const page = await context.newPage()
-    await page.goto(new URL("lesson.css", address).href)
+    await page.goto(new URL("editor.css", address).href)
 
     for (const [path, text] of Object.entries(work)) {
       await page.evaluate(`localStorage.setItem(${JSON.stringify(`raft-workshop:${path}`)}, ${JSON.stringify(text)})`)
@@ -37,6 +37,14 @@ export class EditorPage {
     await this.page.keyboard.insertText(text)
   }
 
+  async waitUntilLoaded(): Promise<void> {
+    await this.page.locator("#editor:not(:has(#loading))").waitFor()
+  }
+
+  async waitForCursorIn(line: string): Promise<void> {
+    await this.page.locator(".cm-activeLine", { hasText: line }).waitFor()
+  }
+
   async waitForCode(text: string): Promise<void> {
     await this.page.locator(".cm-line", { hasText: text }).waitFor()
   }
@@ -47,6 +55,11 @@ export class EditorPage {
     return await this.page.locator("#tests").innerText()
   }
 
+  /** Waits until the page has found a reason not to test the code, and returns it. */
+  async errorLine(): Promise<string> {
+    return await this.page.locator(".error-line").innerText()
+  }
+
   /** Runs one of the lesson's commands, and returns what it has printed. */
   async runCommand(name: string): Promise<string> {
     await this.frame("The lesson").getByRole("button", { name, exact: true }).first().click()
@@ -55,7 +68,7 @@ export class EditorPage {
 
   /** Waits until a command has finished, and returns what it has printed. */
   async output(): Promise<string> {
-    await this.page.locator("#output .status", { hasText: "has finished" }).waitFor()
-    return await this.page.locator("#output pre").innerText()
+    await this.page.locator('#output:is([data-state="finished"], [data-state="stopped"])').waitFor()
+    return await this.page.locator("#output").innerText()
   }
 }

@@ -22,11 +22,11 @@ beforeAll(async () => {
   if (!hasBrowser) return
 
   const workerFolder = readdirSync(join(siteFolder, "editor")).find((name) => /^[\da-f]{12}$/.test(name))
-  workerUrl = `${site}editor/${workerFolder ?? ""}/worker.js`
+  workerUrl = `${site}editor/${workerFolder ?? ""}`
 
   browser = await launchBrowser()
   page = await browser.newPage()
-  await page.goto(`${site}editor/lesson.css`)
+  await page.goto(`${site}editor/editor.css`)
 })
 
 afterAll(async () => {

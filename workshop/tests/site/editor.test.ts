@@ -1,43 +1,17 @@
 /** Tests the editor on the site that `npm run docs` has built, served as static files. */
 import { execFileSync } from "node:child_process"
 import { join } from "node:path"
-import type { Browser, BrowserContext, BrowserContextOptions } from "playwright-core"
-import { afterAll, beforeAll, describe, expect, onTestFinished } from "vitest"
+import { describe, expect } from "vitest"
 import { logStage, replicationStage } from "../../course/stages.ts"
 import { findLevel } from "../../pages/game/levels/index.ts"
 import { EditorPage } from "../editor/editor-page.ts"
-import { hostSite } from "../editor/hosted-site.ts"
 import { atExperiment, solved } from "../editor/student-work.ts"
-import { accessibilityProblems, browserTest, hasBrowser, laptop, launchBrowser, phone } from "../helpers/browser.ts"
-import { hangTimeoutMs, SharedClone } from "../helpers/clone.ts"
+import { siteWithVisitors } from "../editor/visitors.ts"
+import { accessibilityProblems, browserTest, laptop, outOfSightScript, phone } from "../helpers/browser.ts"
+import { SharedClone } from "../helpers/clone.ts"
 
-const site = await hostSite(afterAll)
+const { site, newVisitor } = await siteWithVisitors()
 const clone = new SharedClone()
-let browser: Browser
-
-beforeAll(async () => {
-  if (hasBrowser) browser = await launchBrowser()
-})
-
-afterAll(async () => {
-  if (hasBrowser) await browser.close()
-})
-
-/** A visitor's browser. The test fails if a page asks another server for anything. */
-async function newVisitor(options: BrowserContextOptions = {}): Promise<BrowserContext> {
-  const context = await browser.newContext({ viewport: laptop, reducedMotion: "reduce", ...options })
-  context.setDefaultTimeout(hangTimeoutMs)
-
-  const elsewhere: string[] = []
-  context.on("request", (request) => {
-    if (!request.url().replace("blob:", "").startsWith(new URL(site).origin)) elsewhere.push(request.url())
-  })
-  onTestFinished(async () => {
-    await context.close()
-    expect(elsewhere).toEqual([])
-  })
-  return context
-}
 
 const logFile = "projects/04-the-log/index.ts"
 const solution = solved(logStage)[logFile] ?? ""
@@ -47,23 +21,34 @@ const firstAttempt = atExperiment("4/replace-the-rest")[logFile] ?? ""
 const withLine = (code: string): string => solution.replace(/^export function lastIndex.*\n/m, `$&  ${code}\n`)
 const addedLine = withLine("HERE").split("\n").indexOf("  HERE") + 1
 
-browserTest("a visitor goes from the front page through an experiment to a finished project", async () => {
+browserTest("a visitor goes from the front page to a finished project, and needs no network on the way", async () => {
   const page = await (await newVisitor()).newPage()
   await page.goto(site)
   await page.getByRole("link", { name: "Write Raft in your browser", exact: true }).first().click()
 
   const editor = new EditorPage(page)
   expect(await editor.verdict()).toMatch(/0 of \d+ tests pass[^]*4a\.1[^]*`?lastIndex`? is not written yet[^]*rule 1/)
-  await editor.press(/^Show hint 1/)
-  await page.getByText("is the last entry, or").waitFor()
+  await editor.waitUntilLoaded()
+  await page.context().setOffline(true)
 
   // The rule stays hidden until the student says that they have done the experiment.
   await editor.write(firstAttempt)
   expect(await editor.verdict()).toMatch(/Time for an experiment(?![^]*rule \d)/)
   expect(await editor.runCommand("Run search")).toContain("leaders count only what followers have: broken after")
+  expect(await editor.output()).toMatch(/^✘ The search found a bug(?![^]*npx)/)
+  expect(await page.evaluate(outOfSightScript("#output :is(.heading, .problem)"))).toEqual([])
 
-  await editor.press(/^npx workshop lab/)
-  await editor.frame("The lab").getByText("n3 removes x=1, although nothing conflicts.").first().waitFor()
+  await editor.press("See it in the lab")
+  const diagnosis = editor.frame("The lab").getByText("n3 removes x=1, although nothing conflicts.").first()
+  await diagnosis.waitFor()
+
+  // With a line half typed, the lab still runs the code that was tested.
+  await editor.write(`${firstAttempt}\nif (`)
+  await editor.errorLine()
+  await editor.press("See it in the lab")
+  await page.locator("#frames").getByText("Out of date").waitFor()
+  await diagnosis.waitFor()
+  await editor.write(firstAttempt)
 
   await editor.press("Tests")
   await editor.press("I've done it, so show the test")
@@ -75,7 +60,7 @@ browserTest("a visitor goes from the front page through an experiment to a finis
 
   await editor.press("Lesson")
   const level = findLevel("late-post")
-  await editor.frame("The lesson").getByRole("link", { name: "npx workshop play late-post" }).click()
+  await editor.frame("The lesson").getByRole("button", { name: "Game: late post" }).click()
   await editor.frame("The game").locator(".board").waitFor()
   await editor
     .frame("The game")
@@ -84,6 +69,11 @@ browserTest("a visitor goes from the front page through an experiment to a finis
   await editor.frame("The game").locator("#reveal").click()
   await editor.frame("The game").locator("#yours").click()
   await editor.frame("The game").getByText("Yours holds").waitFor()
+
+  await page.getByRole("combobox", { name: "Project" }).selectOption("5")
+  await editor.frame("The lesson").getByRole("button", { name: "Lab: lost entry" }).click()
+  await editor.frame("The lab").locator("select", { hasText: "lost" }).first().waitFor()
+  expect(await editor.verdict()).toContain("5a.1")
 })
 
 browserTest(
@@ -91,7 +81,7 @@ browserTest(
   async () => {
     const editor = await EditorPage.open(await newVisitor(), `${site}editor/#7`, atExperiment("7/keep-the-vote"))
 
-    const output = await editor.runCommand("Run simulate --servers 3 --seconds 5 --faults none")
+    const output = await editor.runCommand("Run simulation (faults: none)")
     expect(output).toContain("the leader changes more often than the faults can explain")
     await editor.frame("The lesson").getByText("This needs a terminal.").first().waitFor()
 
@@ -115,14 +105,23 @@ browserTest("bad code gets its line, and never a pass", async () => {
   const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)
   const atAddedLine = `index.ts:${addedLine}`
 
+  const notLoading = [
+    [withLine("const = 3"), "a syntax error", addedLine],
+    [withLine("if (base) {"), "lacks its }", addedLine],
+    [`import { isQuorom } from "#03-planning"\n${withLine("isQuorom()")}`, 'for import "isQuorom"', 1],
+    [`import fs from "node:fs"\n${withLine("fs.rmSync()")}`, 'cannot import "node:fs"', 1],
+    [`for (;;) {}\n${solution}`, "this loop does not end", 1],
+  ] as const
+
+  for (const [code, problem, line] of notLoading) {
+    await editor.write(code)
+    expect(await editor.errorLine()).toContain(problem)
+    expect(await editor.errorLine()).toContain(`Line ${line}:`)
+  }
+
   const cases = [
-    [withLine("const = 3"), "a syntax error", atAddedLine],
-    [withLine("if (base) {"), "lacks its }", atAddedLine],
-    [`import { isQuorom } from "#03-planning"\n${withLine("isQuorom()")}`, 'for import "isQuorom"', "index.ts:1"],
-    [`import fs from "node:fs"\n${withLine("fs.rmSync()")}`, 'cannot import "node:fs"', "index.ts:1"],
     [withLine("while (base) {}"), "did not return within the time limit", atAddedLine],
     [withLine("try { while (base) {} } catch {}"), "did not return within the time limit", atAddedLine],
-    [`for (;;) {}\n${solution}`, "this loop does not end", "index.ts:1"],
     [withLine("base.entriez.length"), "Cannot read properties of undefined", atAddedLine],
     // Each iteration is slower than the last, so only the clock can stop this loop.
     [withLine("for (let all = [base]; ; ) all = [...all, base]"), "is undecided", atAddedLine],
@@ -146,9 +145,8 @@ browserTest(
     await editor.write(
       firstAttempt.replace(/^export function lastIndex.*\n/m, "$&for (let i = 0; i < 999; i++) console.log(log)\n"),
     )
-    expect(await editor.runCommand("Run search")).toMatch(
-      /The rest of what your code prints is left out[^]*broken after/,
-    )
+    expect(await editor.runCommand("Run search")).toContain("broken after")
+    expect(await editor.page.locator("#console details").first().textContent()).toMatch(/^Search[^]*is left out/)
 
     await editor.write(withLine("for (let all = [base]; ; ) all = [...all, base]"))
     const output = await editor.runCommand("Run search")
@@ -157,15 +155,15 @@ browserTest(
   },
 )
 
-browserTest("if the compiler cannot be downloaded, the page does not blame the code", async () => {
+browserTest("an interrupted download says how far it has got, and goes on by itself", async () => {
   const visitor = await newVisitor()
-  await visitor.route("**/worker.js", (route) => route.abort())
+  await visitor.route(/esbuild\.wasm$|04-the-log\/$/, (route) => route.abort())
   const editor = await EditorPage.open(visitor, `${site}editor/#4`, { [logFile]: solution })
 
-  expect(await editor.verdict()).toContain("This is not a mistake in your code")
+  await editor.page.locator("#tests", { hasText: /Loading the editor, 1\d %.*was interrupted/ }).waitFor()
 
   await visitor.unrouteAll()
-  await editor.press("Run the tests again")
+  await editor.frame("The lesson").getByRole("button", { name: "Show the tests" }).waitFor()
   expect(await editor.verdict()).toContain("Project 4 is done")
 })
 
@@ -178,7 +176,7 @@ describe("work is never lost", () => {
     await first.waitForCode("from the first tab")
 
     const second = await EditorPage.open(visitor, `${site}editor/`)
-    await second.write(`// from the second tab\n${solution}`)
+    await second.write(`${solution}\n// from the second tab`)
     await first.waitForCode("from the second tab")
     await second.page.close()
 
@@ -191,7 +189,7 @@ describe("work is never lost", () => {
     execFileSync("tar", ["-xf", "raft-work.tar"], { cwd: clone.path })
     await clone.expectSuccess("test 4", "Project 4 is done")
 
-    clone.write(logFile, `// from the clone\n${solution}`)
+    clone.write(logFile, `${solution}\n// from the clone`)
     execFileSync("tar", ["-cf", "raft-work.tar", "projects"], { cwd: clone.path })
 
     // Loading it would replace other work, so the page asks first.
@@ -247,8 +245,9 @@ browserTest.each([
   const work = { [logFile]: withLine("return entries.length") }
   const editor = await EditorPage.open(await newVisitor(options), `${site}editor/#4`, work)
   const { page } = editor
-  if (options.viewport === phone) await page.getByRole("button", { name: "Code" }).press("Enter")
+  if (options.viewport === phone) await page.getByRole("button", { name: "Code", exact: true }).press("Enter")
 
+  await editor.waitUntilLoaded()
   await editor.verdict()
   expect(await accessibilityProblems(page)).toEqual([])
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(options.viewport.width)
@@ -259,13 +258,13 @@ browserTest.each([
   await page.keyboard.type("\nemptyLog.")
   await page.getByRole("option", { name: "entries" }).waitFor()
 
-  for (const key of ["Shift+ArrowLeft", "Escape", "Tab"]) await page.keyboard.press(key)
+  for (const key of ["Shift+ArrowLeft", "Escape", "Tab", "Tab"]) await page.keyboard.press(key)
   expect(await page.evaluate("document.activeElement.textContent")).toBe("Tests")
 })
 
 browserTest("other pages load nothing of the editor, even for a visitor who has used it", async () => {
   const visitor = await newVisitor()
-  const { page } = await EditorPage.open(visitor, `${site}editor/lesson.css`, { [logFile]: solution })
+  const { page } = await EditorPage.open(visitor, `${site}editor/editor.css`, { [logFile]: solution })
 
   const requested: string[] = []
   visitor.on("request", (request) => requested.push(request.url()))

@@ -1,30 +1,16 @@
 /** Tests that the built website tells a visitor what it is, and leads them to the editor. */
-import type { Browser, Page, ViewportSize } from "playwright-core"
-import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
-import { hostSite } from "../editor/hosted-site.ts"
-import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
+import type { Page, ViewportSize } from "playwright-core"
+import { expect } from "vitest"
+import { siteWithVisitors } from "../editor/visitors.ts"
+import { browserTest, laptop, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs } from "../helpers/clone.ts"
 
 const smallPhone = { width: 360, height: 640 }
 const introduction = "docs/learn/introduction.html"
-const cleanUps: (() => unknown)[] = []
-let site: string
-let browser: Browser
-
-beforeAll(async () => {
-  site = await hostSite((cleanUp) => cleanUps.push(cleanUp))
-  if (hasBrowser) browser = await launchBrowser()
-})
-
-afterAll(async () => {
-  if (hasBrowser) await browser.close()
-  for (const cleanUp of cleanUps) await cleanUp()
-})
+const { site, newVisitor } = await siteWithVisitors()
 
 async function visit(path: string, viewport: ViewportSize = laptop): Promise<Page> {
-  const page = await browser.newPage({ viewport, reducedMotion: "reduce" })
-  onTestFinished(() => page.close())
-  page.setDefaultTimeout(hangTimeoutMs)
+  const page = await (await newVisitor({ viewport })).newPage()
 
   await page.goto(site + path)
   await page.waitForFunction("Boolean(document.querySelector('#site') ?? document.querySelector('#app')?.__vue_app__)")

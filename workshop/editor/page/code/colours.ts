@@ -13,7 +13,7 @@ export const colours = HighlightStyle.define([
 ])
 
 export function createCodeBlock(code: string): HTMLElement {
-  const block = Object.assign(document.createElement("pre"), { translate: false })
+  const block = document.createElement("pre")
   const addText = (textContent: string, className: string): void =>
     block.append(Object.assign(document.createElement("span"), { textContent, className }))
 

@@ -42,6 +42,7 @@ const insertSpaces: Command = (view) => {
 const anywhere = "anywhere"
 
 export function keys(session: EditorSession): Extension {
+  // The key counts as handled even without a jump, because one press too many would otherwise leave the editor.
   const jumpBack = (): boolean => {
     session.jumpBack()
     return true
@@ -83,9 +84,13 @@ export function handleKeyAnywhere(event: KeyboardEvent, session: EditorSession):
   }
 
   const view = EditorView.findFromDOM(document.body)
+  const isCodeInView = view !== null && getComputedStyle(view.dom).visibility === "visible"
   const isInText = event.view?.document.activeElement?.matches("input, textarea, .cm-content") === true
-  if (!view || isInText || !runScopeHandlers(view, event, anywhere)) return
+
+  // Whoever presses Ctrl-Z in the game or the lab wants to take back a move, and not their code.
+  const isPlaying = event.view !== window && session.state.pane !== "lesson"
+  if (!isCodeInView || isInText || isPlaying || !runScopeHandlers(view, event, anywhere)) return
 
   event.preventDefault()
-  session.showCode()
+  view.focus()
 }

@@ -19,8 +19,8 @@ export interface FramedPage {
 /** An address without its fragment, in the form that `data.framedPages` has. */
 export const pathOf = (address: string): string => address.replace(/(index\.html)?(#.*)?$/, "")
 
-/** How long a page's script may take to start, once the browser has reported the page as loaded. */
-const maxStartMs = 20_000
+/** A frame does not say whether its connection is slow or lost. So the first attempts are short, and later ones long. */
+const timeoutMsFor = (attempt: number): number => Math.min(attempt, 6) * 30_000
 
 export class Frames {
   /** The element that has all the frames. The view must put it into the page only once, since that reloads them. */
@@ -53,13 +53,14 @@ export class Frames {
     const title = `The ${pane}`
 
     for (const other of this.element.querySelectorAll("iframe")) {
-      if (other.name !== path) other.inert = true
+      if (other.name !== path) hide(other)
       if (other.title === title) other.title = other.name
     }
 
     const frame = await this.#load(path)
     if (this.#wanted !== page || !frame.contentWindow) return
     Object.assign(frame, { title, inert: false })
+    frame.style.removeProperty("width")
 
     if (this.#opened.has(page)) return
     this.#opened.add(page)
@@ -70,32 +71,48 @@ export class Frames {
   }
 
   #load(path: string): Promise<HTMLIFrameElement> {
-    const frame = this.#frames.get(path) ?? this.#loader.loadPage(path, () => this.#create(path))
+    const frame = this.#frames.get(path) ?? this.#loader.loadPage(path, (attempt) => this.#create(path, attempt))
     this.#frames.set(path, frame)
     return frame
   }
 
-  async #create(path: string): Promise<HTMLIFrameElement> {
+  async #create(path: string, attempt: number): Promise<HTMLIFrameElement> {
     const frame = document.createElement("iframe")
-    Object.assign(frame, { src: siteRoot + path, name: path, title: path, inert: true, allow: "clipboard-write" })
+    Object.assign(frame, { src: siteRoot + path, name: path, title: path, allow: "clipboard-write" })
 
     const ready = new Promise((resolve, reject) => {
-      this.#onStarted.set(frame, resolve)
+      const giveUp = (): void => reject(new Error(`${path} has not loaded`))
+      setTimeout(giveUp, timeoutMsFor(attempt))
+      this.#onStarted.set(frame, (rest) => void rest.then(resolve, reject))
 
       // A browser reports no error for a frame. It loads an error page, whose document this page may not read.
-      const giveUp = (): void => reject(new Error(`${path} has not loaded`))
-      frame.onload = () => setTimeout(giveUp, frame.contentDocument ? maxStartMs : 0)
+      frame.onload = () => {
+        if (!frame.contentDocument) giveUp()
+      }
     })
     this.element.append(frame)
+    hide(frame)
 
     try {
       await ready
+      if (!hasStyles(frame)) throw new Error(`the stylesheet of ${path} has not loaded`)
       return frame
     } catch (error) {
       frame.remove()
       throw error
     }
   }
+}
+
+/** A hidden frame keeps its width, so that moving the splitter does not lay out all lessons again. */
+function hide(frame: HTMLIFrameElement): void {
+  frame.style.width = getComputedStyle(frame).width
+  frame.inert = true
+}
+
+/** Every page's stylesheet has the site's colours. */
+function hasStyles({ contentDocument: page }: HTMLIFrameElement): boolean {
+  return page !== null && getComputedStyle(page.documentElement).getPropertyValue("--paper") !== ""
 }
 
 function scrollToFragment(frame: Window, hash: string): void {

@@ -40,7 +40,7 @@ export class Loader {
   }
 
   /** Calls `attempt` until it succeeds, and then counts the page as loaded. */
-  async loadPage<T>(path: string, attempt: () => Promise<T>): Promise<T> {
+  async loadPage<T>(path: string, attempt: (number: number) => Promise<T>): Promise<T> {
     const page = await this.#retry(attempt)
     this.#record(path, data.framedPages.includes(path) ? pageSize : 0)
     return page
@@ -66,10 +66,10 @@ export class Loader {
     return file
   }
 
-  async #retry<T>(attempt: () => Promise<T>): Promise<T> {
-    for (;;) {
+  async #retry<T>(attempt: (number: number) => Promise<T>): Promise<T> {
+    for (let number = 1; ; number++) {
       try {
-        return await attempt()
+        return await attempt(number)
       } catch (error) {
         this.problem = describeProblem(error)
         this.#onChange()

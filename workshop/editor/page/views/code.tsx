@@ -97,5 +97,5 @@ function CodeMirror({ session }: SessionProps) {
     if (isCodeInFront && !matchMedia("(pointer: coarse)").matches) view.focus()
   }, [shown])
 
-  return <div ref={holder} class="codemirror" />
+  return <div ref={holder} class="codemirror" translate={false} />
 }

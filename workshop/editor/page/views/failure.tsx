@@ -51,7 +51,7 @@ function GoToLine({ session, location }: SessionProps & { readonly location: Loc
 /** The details that are sentences. The others are values and scenarios, whose spaces and lines matter. */
 const sentences = ["what", "advice"]
 
-/** The details that say what is wrong. A small pane shows only the first few rows, so these come before the scenario. */
+/** The details that say what is wrong. A small pane shows only a few rows, so these come before the scenario. */
 const mismatch = ["what", "compared", "expected", "got"]
 
 export function Evidence({ session, shown }: FailureProps) {

@@ -13,8 +13,8 @@ export function FramesView({ session: { state, frames, tests } }: SessionProps) 
     <div id="frames">
       <p class="placeholder">Loading the {pane} …</p>
       <div ref={holder} />
-      {pane === "lab" && tests.isOutdated && (
-        <p class="out-of-date" title="The lab runs your code as it was last tested.">
+      {pane !== "lesson" && tests.isOutdated && (
+        <p class="out-of-date" title={`The ${pane} runs your code as it was last tested.`}>
           Out of date
         </p>
       )}

@@ -19,7 +19,7 @@ export function BeforeVerdict({ session: { loader, tests } }: SessionProps) {
   const { status } = tests.state
 
   if (status.kind === "stopped") return null
-  if (status.kind === "does-not-load") return <p>No test can run, because your files do not load: {status.message}</p>
+  if (status.kind === "does-not-load") return <p>No test can run: {status.message}</p>
   if (status.kind === "half-typed") return <p>The tests will run when you have finished this line.</p>
   if (loader.hasWorker) return <p>Starting the tests …</p>
 

@@ -1,0 +1,128 @@
+/** Tests what it is like to type in the editor: what stays in place, what the keys do, and how much room there is. */
+import { expect } from "vitest"
+import { logStage } from "../../course/stages.ts"
+import { EditorPage } from "../editor/editor-page.ts"
+import { solved } from "../editor/student-work.ts"
+import { siteWithVisitors } from "../editor/visitors.ts"
+import { browserTest } from "../helpers/browser.ts"
+
+const { site, newVisitor } = await siteWithVisitors()
+const solution = solved(logStage)["projects/04-the-log/index.ts"] ?? ""
+
+const openProject = async (n: number) => await EditorPage.open(await newVisitor(), `${site}editor/#${n}`)
+
+browserTest("the verdict and a hint stay in place while a line is half typed, and Enter ends the line", async () => {
+  const editor = await openProject(4)
+  const { page } = editor
+  await editor.waitUntilLoaded()
+  await editor.press(/^Go to index/)
+  await editor.press(/^Show hint 1/)
+
+  const results = () => Promise.all([page.locator("#tests").innerText(), page.locator(".hint").boundingBox()])
+  const before = await results()
+
+  // Each piece is inserted at once. On a busy machine, any of its keys could otherwise be followed by a pause.
+  await page.keyboard.press("Shift+End")
+  const pieces = [
+    ["return lo", "Cannot find name 'lo'"],
+    ["g.", "a syntax error"],
+    ["entr", "'entr' does not exist"],
+  ] as const
+
+  for (const [piece, error] of pieces) {
+    await page.keyboard.insertText(piece)
+    await page.locator("#status", { hasText: error }).getByText("Out of date").waitFor()
+    expect(await results()).toEqual(before)
+  }
+
+  // Ctrl-S works with the focus in the lesson too.
+  await editor.frame("The lesson").getByRole("heading").first().click()
+  await page.keyboard.press("ControlOrMeta+s")
+  expect(await editor.verdict()).toMatch(/The last entry[^]*undefined/)
+
+  await page.locator(".cm-content").focus()
+  await page.keyboard.type("ies.length")
+  await page.getByRole("option", { name: "length" }).waitFor()
+  expect(await editor.verdict()).toMatch(/The last entry[^]*lastTerm is not written/)
+
+  await page.keyboard.press("Enter")
+  expect((await page.locator(".cm-activeLine").innerText()).trim()).toBe("")
+
+  await page.locator("#tests").press("ControlOrMeta+z")
+  await editor.waitForCursorIn("return log.entr")
+})
+
+browserTest("a name shows its fields and comments, and leads to its definition and back", async () => {
+  const editor = await openProject(5)
+  const { page } = editor
+  await editor.waitUntilLoaded()
+
+  const name = page.locator(".cm-line", { hasText: "function lead" }).getByText("RaftNode").first()
+  await name.click()
+  for (const key of ["ControlOrMeta+k", "ControlOrMeta+i"]) await page.keyboard.press(key)
+  expect(await page.locator(".description").innerText()).toMatch(/^interface RaftNode[^]*voted for[^]*votedFor/)
+
+  for (const goBack of [() => page.keyboard.press("Alt+ArrowLeft"), () => page.goBack()]) {
+    await page.keyboard.press("F12")
+    await editor.waitForCursorIn("interface RaftNode")
+    await goBack()
+    await editor.waitForCursorIn("function lead")
+  }
+
+  // The lessons mention a terminal only where they start real servers.
+  const lesson = await page.frameLocator('iframe[name="projects/04-the-log/"]').locator("main").innerText()
+  expect(lesson).toContain("Run it now.")
+  expect(lesson).not.toMatch(/npx |npm |terminal/)
+})
+
+browserTest("the code has room, and the panes can be resized and folded, and stay so", async () => {
+  const editor = await openProject(4)
+  const { page } = editor
+  const codeBox = async () => (await page.locator(".cm-scroller").boundingBox()) ?? expect.fail("the code is hidden")
+
+  const initial = await codeBox()
+  const nextLine = await page.locator(".cm-line").nth(20).boundingBox()
+  expect(nextLine?.y).toBeLessThan(initial.y + initial.height)
+
+  await page.getByRole("separator", { name: /^Resize the lesson/ }).hover()
+  await page.mouse.down()
+  await page.mouse.move(320, 300)
+  await page.mouse.up()
+  expect((await codeBox()).x).toBeCloseTo(320)
+
+  const splitter = page.getByRole("separator", { name: /^Resize the code/ })
+  await splitter.press("ArrowUp")
+  expect((await codeBox()).height).toBeLessThan(initial.height)
+  await splitter.press("Enter")
+  await page.locator("#tests").waitFor({ state: "hidden" })
+
+  const arranged = await codeBox()
+  await page.reload()
+  expect(await codeBox()).toEqual(arranged)
+
+  await editor.write(`      // ${"word ".repeat(40)}\n`)
+  const [first = 0, second] = await page.evaluate<number[]>(
+    "[...document.querySelector('.cm-line span').getClientRects()].map(({ left }) => left).filter((left) => left < 600)",
+  )
+  expect(second).toBeGreaterThan(first)
+})
+
+/** Does to the results what Chrome's translator does. */
+const translateScript = `for (const element of document.querySelectorAll("#results *:not(code)")) {
+  for (const node of [...element.childNodes].filter((child) => child instanceof Text)) {
+    node.replaceWith(Object.assign(document.createElement("font"), { textContent: node.data }))
+  }
+}`
+
+browserTest("the console has what passing code prints, and a translated page stays up to date", async () => {
+  const editor = await openProject(4)
+  await editor.verdict()
+  await editor.page.evaluate(translateScript)
+
+  const printing = solution.replace(/^export function lastIndex.*\n/m, "$&console.table(base)\n")
+  await editor.write(`console.log("loaded")\n${printing}`)
+  expect(await editor.verdict()).toMatch(/^All required tests pass/)
+
+  await editor.press(/^Console [\d,]+/)
+  expect(await editor.page.locator("#console").innerText()).toMatch(/^Test 4a\.1.*\s+loaded\n[^]*{ index: 0, term: 0 }/)
+})
