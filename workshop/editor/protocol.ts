@@ -141,10 +141,30 @@ export interface TypesRequest {
 }
 
 export interface TypesAnswers {
-  readonly problems: readonly (TypeProblem & TextRange & { readonly isSyntaxError: boolean })[]
-  /** A completion with a lower `rank` is more likely. */
-  readonly completions: readonly { readonly label: string; readonly rank: number }[]
+  readonly problems: readonly ProblemInText[]
+  /** A completion with a lower `rank` is more likely. Only a field has its `type` filled in. */
+  readonly completions: readonly { readonly label: string; readonly type: string; readonly rank: number }[]
   readonly description: Description | null
+  readonly call: Call | null
+}
+
+interface ProblemInText extends TypeProblem, TextRange {
+  readonly isSyntaxError: boolean
+  readonly fix: ImportFix | undefined
+}
+
+/** How to import a name that a file uses. */
+export interface ImportFix {
+  readonly description: string
+  readonly changes: readonly (TextRange & { readonly insert: string })[]
+}
+
+/** The call around the cursor. Its arguments begin at the offset `from`. */
+export interface Call {
+  readonly from: number
+  readonly parameters: readonly string[]
+  /** The index of the parameter whose argument has the cursor. */
+  readonly current: number
 }
 
 /** Two offsets in a file's text. */

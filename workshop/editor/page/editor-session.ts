@@ -1,5 +1,5 @@
 /** The state of the editor's page, and everything that a student can do on it. */
-import { folder, type Stage } from "../../course/stages.ts"
+import { folder, planningStage, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import { messageOf } from "../../pages/shared/page/common.ts"
 import type { Command } from "../commands.ts"
@@ -266,7 +266,10 @@ export class EditorSession {
 
   #goOn(): void {
     const next = stageAfter(this.state.stage, this.tests.state.doneProjects)
-    if (next) this.openProject(next)
+
+    // The tests' panel explains why the warm-up comes after project 4, and offers to skip it.
+    if (next === planningStage && this.tests.state.verdict?.isDone) this.showPanel("tests")
+    else if (next) this.openProject(next)
     else document.getElementById("download")?.showPopover()
   }
 

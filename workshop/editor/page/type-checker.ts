@@ -3,7 +3,7 @@ import { planningIndex } from "../projects.ts"
 import type { TypesAnswers, TypesRequest } from "../protocol.ts"
 import type { Work } from "./work.ts"
 
-const noAnswers: TypesAnswers = { problems: [], completions: [], description: null }
+const noAnswers: TypesAnswers = { problems: [], completions: [], description: null, call: null }
 
 export class TypeChecker {
   readonly #work: Work

@@ -13,7 +13,8 @@ const maxTypes = 8
 
 export function describeName(service: ts.LanguageService, path: string, at: number): Description | null {
   const info = service.getQuickInfoAtPosition(path, at)
-  if (!info) return null
+  const isUnknownName = info === undefined || /^any$|\/\*unresolved\*\//.test(formatSignature(info))
+  if (isUnknownName) return null
 
   const definitions = inCourse(service.getDefinitionAtPosition(path, at))
   const named = typesAt(service, definitions)
@@ -120,5 +121,8 @@ function formatDeclaration(type: TypeDeclaration): string {
   const comment = ts.getJSDocCommentsAndTags(type).at(-1)?.getText()
   const code = type.getText().replace(/^export /, "")
   const withoutBlankLines = code.replaceAll("\n\n", "\n")
-  return comment === undefined ? withoutBlankLines : `${comment}\n${withoutBlankLines}`
+  const text = comment === undefined ? withoutBlankLines : `${comment}\n${withoutBlankLines}`
+
+  // A tooltip is narrower than the file, so it wraps each comment anew.
+  return text.replaceAll(/\n *\*(?!\/)/g, "").replaceAll(/\n *\*\//g, " */")
 }

@@ -2,6 +2,7 @@
 import ts from "typescript"
 import type { Texts, TypesAnswers, TypesRequest } from "../protocol.ts"
 import { describeName } from "./describe-name.ts"
+import { findProblems } from "./find-problems.ts"
 
 /** TypeScript's own declarations, by file name. The editor's build defines this constant. */
 declare const LIBRARIES: Texts
@@ -47,29 +48,28 @@ const service = ts.createLanguageService({
 })
 
 const answers: { readonly [Kind in keyof TypesAnswers]: (path: string, at: number) => TypesAnswers[Kind] } = {
-  problems(path) {
-    // After a syntax error, the type errors are mostly its consequences, and would underline half of the file.
-    const syntaxErrors = service.getSyntacticDiagnostics(path)
-    const isSyntaxError = syntaxErrors.length > 0
-    const diagnostics = isSyntaxError ? syntaxErrors.slice(0, 1) : service.getSemanticDiagnostics(path)
-
-    return diagnostics.map(({ file, start = 0, length = 0, code, messageText }) => ({
-      file: path.slice(1),
-      line: 1 + (file?.getLineAndCharacterOfPosition(start).line ?? 0),
-      from: start,
-      to: start + length,
-      code: `TS${code}`,
-      message: ts.flattenDiagnosticMessageText(messageText, "\n"),
-      isSyntaxError,
-    }))
-  },
+  problems: (path) => findProblems(service, path),
+  description: (path, at) => describeName(service, path, at),
 
   completions(path, at) {
-    const { entries = [] } = service.getCompletionsAtPosition(path, at, {}) ?? {}
-    return entries.map(({ name, sortText }) => ({ label: name, rank: Number.parseInt(sortText) || 0 }))
+    const { entries = [] } = service.getCompletionsAtPosition(path, at, { includeSymbol: true }) ?? {}
+    const checker = service.getProgram()?.getTypeChecker()
+
+    return entries.map(({ name, kind, symbol, sortText }) => {
+      const isField = kind === ts.ScriptElementKind.memberVariableElement
+      const type = isField && symbol && checker ? checker.typeToString(checker.getTypeOfSymbol(symbol)) : ""
+      return { label: name, type, rank: Number.parseInt(sortText) || 0 }
+    })
   },
 
-  description: (path, at) => describeName(service, path, at),
+  call(path, at) {
+    const help = service.getSignatureHelpItems(path, at, {})
+    const { parameters = [] } = help?.items[help.selectedItemIndex] ?? {}
+    if (!help || parameters.length === 0) return null
+
+    const texts = parameters.map(({ displayParts }) => ts.displayPartsToString(displayParts).replaceAll(/\s+/g, " "))
+    return { from: help.applicableSpan.start, parameters: texts, current: help.argumentIndex }
+  },
 }
 
 addEventListener("message", ({ data: { kind, path, at, files }, ports: [reply] }: MessageEvent<TypesRequest>) => {

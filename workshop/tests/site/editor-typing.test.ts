@@ -42,7 +42,6 @@ browserTest("the verdict and a hint stay in place while a line is half typed, an
 
   await page.locator(".cm-content").focus()
   await page.keyboard.type("ies.length")
-  await page.getByRole("option", { name: "length" }).waitFor()
   expect(await editor.verdict()).toMatch(/The last entry[^]*lastTerm is not written/)
 
   await page.keyboard.press("Enter")
@@ -52,7 +51,7 @@ browserTest("the verdict and a hint stay in place while a line is half typed, an
   await editor.waitForCursorIn("return log.entr")
 })
 
-browserTest("a name shows its fields and comments, and leads to its definition and back", async () => {
+browserTest("types are at hand: a name's fields, its definition, parameters and completions", async () => {
   const editor = await openProject(5)
   const { page } = editor
   await editor.waitUntilLoaded()
@@ -68,6 +67,24 @@ browserTest("a name shows its fields and comments, and leads to its definition a
     await goBack()
     await editor.waitForCursorIn("function lead")
   }
+
+  // A handler's body gets its closing brace, a call shows its parameters, and a field its type.
+  await page.keyboard.press("ControlOrMeta+End")
+  await page.keyboard.insertText("const handlers = [(node: RaftNode) => ,]")
+  for (const key of ["ArrowLeft", "ArrowLeft", "{", "Enter"]) await page.keyboard.press(key)
+  await page.keyboard.type("termAt(node.log, node.")
+  await page.locator(".parameters b", { hasText: "index: Index" }).waitFor()
+  await page.getByRole("option", { name: /^leader\s*string \| null/ }).waitFor()
+
+  await page.keyboard.type("commitIndex as Index)")
+  await page.locator(".error-line", { hasText: "Cannot find name 'Index'" }).waitFor()
+
+  // Other names begin with `node` too, so the list is open, but the name is complete.
+  await page.keyboard.type("\nconst nodes = []\nnode")
+  await page.getByRole("option", { name: "nodes", exact: true }).waitFor()
+  await editor.errorLine()
+  await page.keyboard.press("Enter")
+  expect((await page.locator(".cm-activeLine").innerText()).trim()).toBe("")
 
   // The lessons mention a terminal only where they start real servers.
   const lesson = await page.frameLocator('iframe[name="projects/04-the-log/"]').locator("main").innerText()

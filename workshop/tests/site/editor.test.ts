@@ -72,7 +72,7 @@ browserTest("a visitor goes from the front page to a finished project, and needs
 
   await page.getByRole("combobox", { name: "Project" }).selectOption("5")
   await editor.frame("The lesson").getByRole("button", { name: "Lab: lost entry" }).click()
-  await editor.frame("The lab").locator("select", { hasText: "lost" }).first().waitFor()
+  await editor.frame("The lab").getByRole("button", { name: "A lost message is resent" }).first().waitFor()
   expect(await editor.verdict()).toContain("5a.1")
 })
 

@@ -3,13 +3,15 @@ import { closeBrackets } from "@codemirror/autocomplete"
 import { history } from "@codemirror/commands"
 import { javascript } from "@codemirror/lang-javascript"
 import { bracketMatching, indentOnInput, syntaxHighlighting } from "@codemirror/language"
-import { Annotation, EditorState } from "@codemirror/state"
+import { Annotation, EditorState, Prec } from "@codemirror/state"
 import { drawSelection, EditorView, highlightActiveLine, lineNumbers, type ViewUpdate } from "@codemirror/view"
 import { isEditable } from "../../projects.ts"
 import type { EditorSession } from "../editor-session.ts"
 import { colours } from "./colours.ts"
+import { completions } from "./completions.ts"
 import { keys } from "./keys.ts"
-import { completions, descriptions, typeErrors } from "./types.ts"
+import { parameterHints } from "./parameters.ts"
+import { descriptions, typeErrors } from "./types.ts"
 import { indentedWrapping } from "./wrapping.ts"
 
 /**
@@ -26,6 +28,13 @@ const insertSeveralLines = EditorView.domEventHandlers({
   },
 })
 
+/** CodeMirror's default does not close a bracket before a comma, which is where the body of every handler begins. */
+const bracketOptions = { brackets: ["(", "[", "{", "'", '"', "`"], before: ")]}:;>," }
+const closingBrackets = [
+  closeBrackets(),
+  Prec.high(EditorState.languageData.of(() => [{ closeBrackets: bracketOptions }])),
+]
+
 /** Ctrl-D and Alt-click add a cursor. CodeMirror's default is Ctrl-click, which goes to a definition here. */
 const severalCursors = [
   EditorState.allowMultipleSelections.of(true),
@@ -40,9 +49,10 @@ const cursorPath = (file: string): string => `.workshop/cursors/${file}`
 
 export function createFileState(path: string, session: EditorSession): EditorState {
   const editing = [
-    [history(), indentOnInput(), closeBrackets(), insertSeveralLines],
-    [completions(path, session), typeErrors(path, session)],
-    EditorView.updateListener.of((update) => reportUpdate(update, path, session)),
+    [history(), indentOnInput(), closingBrackets, insertSeveralLines],
+    // The change must be stored before anything asks TypeScript about it.
+    Prec.highest(EditorView.updateListener.of((update) => reportUpdate(update, path, session))),
+    [completions(path, session.types), Prec.high(parameterHints(path, session.types)), typeErrors(path, session)],
   ]
 
   const state = EditorState.create({

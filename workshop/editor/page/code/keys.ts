@@ -1,9 +1,9 @@
 /** The editor's keys. Where CodeMirror's defaults differ from what most editors do, these follow VS Code. */
 import { acceptCompletion, closeBracketsKeymap, completionKeymap, selectedCompletion } from "@codemirror/autocomplete"
 import { defaultKeymap, historyKeymap, indentWithTab, redo, undo } from "@codemirror/commands"
-import { indentUnit } from "@codemirror/language"
+import { indentRange, indentUnit } from "@codemirror/language"
 import { lintKeymap, nextDiagnostic, previousDiagnostic } from "@codemirror/lint"
-import { openSearchPanel, searchKeymap } from "@codemirror/search"
+import { gotoLine, openSearchPanel, searchKeymap } from "@codemirror/search"
 import { Prec, type Extension } from "@codemirror/state"
 import { EditorView, keymap, runScopeHandlers, type Command, type KeyBinding } from "@codemirror/view"
 import type { EditorSession } from "../editor-session.ts"
@@ -38,6 +38,12 @@ const insertSpaces: Command = (view) => {
   return true
 }
 
+const reindent: Command = (view) => {
+  const { state } = view
+  if (!state.readOnly) view.dispatch({ changes: indentRange(state, 0, state.doc.length) })
+  return true
+}
+
 /** The scope of the keys that act on the code even if the focus is in the lesson, or on a button. */
 const anywhere = "anywhere"
 
@@ -62,6 +68,8 @@ export function keys(session: EditorSession): Extension {
     { key: "Tab", run: insertSpaces },
     indentWithTab,
     { key: "Alt-ArrowLeft", mac: "Ctrl--", run: jumpBack },
+    { key: "Shift-Alt-f", run: reindent },
+    { key: "Ctrl-g", run: gotoLine },
     { key: "Ctrl-h", mac: "Cmd-Alt-f", run: openSearchPanel },
     ...sharedKeys.map((binding) => ({ ...binding, scope: `editor ${anywhere}` })),
     ...closeBracketsKeymap,

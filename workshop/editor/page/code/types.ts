@@ -1,10 +1,8 @@
-/** Gives CodeMirror what TypeScript knows: errors, completions, descriptions of names, and their definitions. */
-import { autocompletion, type CompletionSource } from "@codemirror/autocomplete"
-import { syntaxTree } from "@codemirror/language"
-import { linter } from "@codemirror/lint"
-import { StateEffect, type Extension } from "@codemirror/state"
+/** Gives CodeMirror what TypeScript knows: errors, descriptions of names, and their definitions. */
+import { linter, type Action } from "@codemirror/lint"
+import { StateEffect, type Extension, type Text } from "@codemirror/state"
 import { activateHover, closeHoverTooltips, EditorView, hasHoverTooltips, hoverTooltip, keymap } from "@codemirror/view"
-import type { Description } from "../../protocol.ts"
+import type { Description, ImportFix } from "../../protocol.ts"
 import type { EditorSession } from "../editor-session.ts"
 import { createCodeBlock } from "./colours.ts"
 
@@ -13,28 +11,26 @@ export const checkAgain = StateEffect.define()
 
 export function typeErrors(path: string, { types }: EditorSession): Extension {
   return linter(
-    async () => {
+    async ({ state: { doc } }) => {
       const problems = await types.ask("problems", path)
-      return problems.map(({ from, to, message }) => ({ from, to, message, severity: "error" }))
+      return problems.map(({ from, to, message, fix }) => ({
+        from,
+        to,
+        message,
+        severity: "error",
+        actions: fix ? [toAction(fix, doc)] : [],
+      }))
     },
     { needsRefresh: ({ transactions }) => transactions.some(({ effects }) => effects.some((e) => e.is(checkAgain))) },
   )
 }
 
-export function completions(path: string, { types }: EditorSession): Extension {
-  const source: CompletionSource = async (context) => {
-    const isInText = /Comment|String/.test(syntaxTree(context.state).resolveInner(context.pos, -1).name)
-    const hasBegun = context.matchBefore(/[A-Za-z_$][\w$]*|\./) !== null
-    if (!context.explicit && (isInText || !hasBegun)) return null
-
-    const from = context.matchBefore(/[\w$]*/)?.from ?? context.pos
-    const entries = await types.ask("completions", path, context.pos)
-    const options = entries.map(({ label, rank }) => ({ label, boost: -rank }))
-    return { from, options, validFor: /^[\w$]*$/ }
+/** @param doc  the text that the fix's offsets are about */
+function toAction({ description, changes }: ImportFix, doc: Text): Action {
+  const apply = (view: EditorView): void => {
+    if (view.state.doc === doc) view.dispatch({ changes })
   }
-
-  // With fuzzy matching, Enter would turn a name that is not declared yet, such as `lo`, into `globalThis`.
-  return autocompletion({ override: [source], filterStrict: true, icons: false, defaultKeymap: false })
+  return { name: description, apply }
 }
 
 export function descriptions(path: string, session: EditorSession): Extension {

@@ -9,9 +9,18 @@ import { checkAgain } from "../code/types.ts"
 import { data } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
 
+/** How many files from elsewhere, such as project 3's contract, keep their tabs after a visit. */
+const maxVisitedTabs = 2
+
 export function Code({ session }: SessionProps) {
   const { stage, shown, jumps } = session.state
-  const files = [...new Set([...session.filesOf(stage), shown.file])]
+
+  const own = session.filesOf(stage)
+  const visited = useMemo((): string[] => [], [stage])
+  if (![...own, ...visited].includes(shown.file)) visited.push(shown.file)
+  if (visited.length > maxVisitedTabs) visited.shift()
+
+  const files = [...own, ...visited]
   const nameOf = (path: string): string =>
     path.replace(`${folder("projects", stage)}/`, "").replace(/^(projects|docs)\//, "")
 

@@ -6,6 +6,7 @@ import type { Location } from "../../../lib/location.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import { describeCommand } from "../../command-names.ts"
 import { looksLikeCommand, parseCommand } from "../../commands.ts"
+import { sectionAt } from "../data.ts"
 import type { EditorSession, SessionProps } from "../editor-session.ts"
 
 interface TextProps extends SessionProps {
@@ -59,9 +60,10 @@ function WithLinks({ session, text }: TextProps) {
     if (looksLikeCommand(part)) return <CommandLink session={session} text={part} />
 
     const [file = "", line] = part.split(":")
+    const target = line === undefined ? { file } : { file, line: Number(line) }
     return (
-      <LocationLink session={session} location={line === undefined ? { file } : { file, line: Number(line) }}>
-        {part}
+      <LocationLink session={session} location={target}>
+        {sectionAt(target)?.title ?? part}
       </LocationLink>
     )
   })

@@ -72,15 +72,18 @@ function Status({ session }: SessionProps) {
   }
 }
 
-/** If the line is too long, it unfolds under the pointer and with the focus. */
+/** The line may be cut off, so the whole message appears under the pointer and with the focus. */
 function ErrorLine({ session, error: { location, message } }: SessionProps & { readonly error: CodeError }) {
   return (
-    <div class="error-line" role="status">
-      <p tabindex={-1}>
+    <div class="error-line" tabindex={-1}>
+      <p role="status">
         <LocationLink session={session} location={location}>
           {describeLine(location, session)}
         </LocationLink>
         : {message}
+      </p>
+      <p class="in-full" aria-hidden="true">
+        {message}
       </p>
     </div>
   )
