@@ -111,6 +111,8 @@ export interface ShownFailure {
   /** The failure's details, and the student's functions that ran. */
   readonly evidence: readonly Detail[]
   readonly location: Location
+  /** The first of the student's functions that ran. It need not have the mistake, but one can start reading there. */
+  readonly firstFunction: { readonly name: string; readonly location: Location } | undefined
   /** Whether the test passes with the reference solutions in place of the student's earlier projects. */
   readonly passesOnReference: boolean
   readonly hints: readonly Hint[]

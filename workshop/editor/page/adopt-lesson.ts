@@ -8,6 +8,7 @@ import { lessonStageOf } from "../projects.ts"
 import { data } from "./data.ts"
 import { bookmarkPath, type EditorSession } from "./editor-session.ts"
 import { pathOf, siteRoot } from "./loading/frames.ts"
+import { keepReadingPosition } from "./reading-position.ts"
 
 /** This takes the place of the page's link to the editor. */
 const howToRead = "Here, your code is saved and tested as you type. A button with a ▶ runs one of the course's tools."
@@ -28,6 +29,7 @@ export function adoptLesson(page: Document, session: EditorSession): void {
   // The book's router leaves a link alone if it has a target. A picture creates its link later, so it already has one.
   for (const link of content.querySelectorAll<HTMLAnchorElement>('a:not([href^="#"])')) link.target = "_blank"
   page.onscroll = () => saveBookmark(page, session)
+  keepReadingPosition(page)
 }
 
 /** Remembers the section that the student is reading, so that the lesson opens there next time. */

@@ -43,8 +43,8 @@ export interface SessionProps {
   readonly session: EditorSession
 }
 
-/** In a window of 1280 by 720 pixels, these leave the code 25 rows of 90 characters. */
-const defaultPercent = { lesson: 40, code: 68 }
+/** In a window of 1280 by 720 pixels, these leave the code 25 rows of 90 characters. A phone wraps its results. */
+const defaultPercent = { lesson: 40, code: matchMedia("(width < 34rem)").matches ? 55 : 68 }
 
 const lastProjectPath = ".workshop/last-project"
 export const bookmarkPath = ({ n }: Stage): string => `.workshop/bookmarks/${n}`
@@ -204,10 +204,10 @@ export class EditorSession {
   jumpBack(): void {
     const { jumps } = this.state
     if (jumps.length === 0) return
-    this.showCode(jumps.at(-1), jumps.slice(0, -1))
 
-    // Otherwise, each look at a definition would leave a press of the browser's Back button that does nothing.
+    // The jump's entry must go, or it would leave a press of the browser's Back button that does nothing.
     if (this.#isAtJump) history.back()
+    else this.showCode(jumps.at(-1), jumps.slice(0, -1))
     this.#isAtJump = false
   }
 

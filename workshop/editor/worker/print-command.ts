@@ -19,6 +19,7 @@ import { bundleText, throwLoadError } from "../../test-runner/bundle/bundle.ts"
 import { codeSourceForTool, findSubject } from "../../test-runner/compile/code-source.ts"
 import { describeUnwritten, formatReplacedWork } from "../../test-runner/compile/fallbacks.ts"
 import { fullEffort } from "../../test-runner/effort.ts"
+import { doesNotLoad } from "../../test-runner/run/outcome.ts"
 import { TestSession } from "../../test-runner/test-session.ts"
 import type { PrintingCommand } from "../commands.ts"
 import type { Finding, Progress } from "../protocol.ts"
@@ -70,13 +71,15 @@ async function run(command: PrintingCommand): Promise<Finding | null> {
 }
 
 async function runTests({ project, only, on, seed }: Extract<PrintingCommand, { kind: "test" }>): Promise<Finding> {
-  const { tests } = await withCleanUp(async (after) => {
+  const outcome = await withCleanUp(async (after) => {
     const session = new TestSession(after, parseStage(String(project)), { subject: "mine", on, effort: fullEffort })
     const isEverydayRun = only.length === 0 && seed === null
     return await testOnce(session, { seed, only, skipsLaterSteps: isEverydayRun }, false)
   })
 
-  const results = tests.map((test) => ({ ...test, passed: !test.failure }))
+  if (doesNotLoad(outcome)) return { passes: false, title: "No test could run" }
+
+  const results = outcome.tests.map((test) => ({ ...test, passed: !test.failure }))
   return { passes: results.every(({ passed }) => passed), title: formatShare(results) }
 }
 

@@ -9,6 +9,7 @@ import { hintsFor } from "../../course/page-order.ts"
 import { groupOf, isOptional } from "../../course/required.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
 import { prefer } from "../../lib/prefer.ts"
+import { functionsRunIn } from "../../test-runner/diagnosis/functions-run.ts"
 import { locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
 import {
   brokenRules,
@@ -82,6 +83,8 @@ function describeFailure(record: RunRecord, test: TestOutcome, spoilers: Spoiler
   const isLoadFailure = doesNotLoad(outcome)
   const numbers = isLoadFailure ? [] : brokenRules(outcome, test)
   const spoiler = isLoadFailure ? undefined : spoilers.inFirstFailure(record)
+  const { active, idle } = functionsRunIn(test)
+  const [firstFunction] = [...active, ...idle]
 
   return {
     id,
@@ -91,6 +94,7 @@ function describeFailure(record: RunRecord, test: TestOutcome, spoilers: Spoiler
     rules: numbers.flatMap((n) => spec.rules.filter(({ number }) => number === n)).map(toShownRule),
     evidence: evidenceOf(test),
     location: locationToFix(outcome, test),
+    firstFunction: firstFunction && { name: firstFunction.name, location: firstFunction.location },
     passesOnReference: test.passesOnReferenceOf !== undefined,
     hints: hintsFor(spec, { id, rules: numbers }),
     hasRunForLab: hasRunForLab(test),

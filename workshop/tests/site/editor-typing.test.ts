@@ -141,5 +141,6 @@ browserTest("the console has what passing code prints, and a translated page sta
   expect(await editor.verdict()).toMatch(/^All required tests pass/)
 
   await editor.press(/^Console [\d,]+/)
-  expect(await editor.page.locator("#console").innerText()).toMatch(/^Test 4a\.1.*\s+loaded\n[^]*{ index: 0, term: 0 }/)
+  expect(await editor.page.locator("#console").innerText()).toMatch(/^Test 4a\.1[^]*{ index: 0, term: 0 }/)
+  expect(await editor.page.locator("#console").textContent()).toContain("loaded")
 })

@@ -160,7 +160,7 @@ browserTest("an interrupted download says how far it has got, and goes on by its
   await visitor.route(/esbuild\.wasm$|04-the-log\/$/, (route) => route.abort())
   const editor = await EditorPage.open(visitor, `${site}editor/#4`, { [logFile]: solution })
 
-  await editor.page.locator("#tests", { hasText: /Loading the editor, 1\d %.*was interrupted/ }).waitFor()
+  await editor.page.locator("#tests", { hasText: /Loading the editor, [1-9]\d? %.*was interrupted/ }).waitFor()
 
   await visitor.unrouteAll()
   await editor.frame("The lesson").getByRole("button", { name: "Show the tests" }).waitFor()

@@ -1,8 +1,14 @@
 /** Sets up CodeMirror for one of the student's files. */
 import { closeBrackets } from "@codemirror/autocomplete"
 import { history } from "@codemirror/commands"
-import { javascript } from "@codemirror/lang-javascript"
-import { bracketMatching, indentOnInput, syntaxHighlighting } from "@codemirror/language"
+import { typescriptLanguage } from "@codemirror/lang-javascript"
+import {
+  bracketMatching,
+  delimitedIndent,
+  indentNodeProp,
+  indentOnInput,
+  syntaxHighlighting,
+} from "@codemirror/language"
 import { Annotation, EditorState, Prec } from "@codemirror/state"
 import { drawSelection, EditorView, highlightActiveLine, lineNumbers, type ViewUpdate } from "@codemirror/view"
 import { isEditable } from "../../projects.ts"
@@ -35,6 +41,17 @@ const closingBrackets = [
   Prec.high(EditorState.languageData.of(() => [{ closeBrackets: bracketOptions }])),
 ]
 
+/** CodeMirror would align a list's next line with its first item, which leaves little room in half a window. */
+const indentByOneLevel = indentNodeProp.add({
+  "ArgList ParamList ParenthesizedExpression": delimitedIndent({ closing: ")", align: false }),
+  ArrayExpression: delimitedIndent({ closing: "]", align: false }),
+  ObjectExpression: delimitedIndent({ closing: "}", align: false }),
+})
+const language = typescriptLanguage.configure({ props: [indentByOneLevel] })
+
+/** Keeps two lines in view above and below the cursor. */
+const roomAroundCursor = EditorView.cursorScrollMargin.of({ x: 5, y: 36 })
+
 /** Ctrl-D and Alt-click add a cursor. CodeMirror's default is Ctrl-click, which goes to a definition here. */
 const severalCursors = [
   EditorState.allowMultipleSelections.of(true),
@@ -58,9 +75,9 @@ export function createFileState(path: string, session: EditorSession): EditorSta
   const state = EditorState.create({
     doc: session.work.text(path) ?? "",
     extensions: [
-      [lineNumbers(), highlightActiveLine(), bracketMatching(), indentedWrapping, severalCursors],
+      [lineNumbers(), highlightActiveLine(), bracketMatching(), indentedWrapping, severalCursors, roomAroundCursor],
       [keys(session), descriptions(path, session)],
-      [javascript({ typescript: true }), syntaxHighlighting(colours)],
+      [language, syntaxHighlighting(colours)],
       EditorView.contentAttributes.of({ "aria-label": path, "aria-describedby": "editor-keys", tabindex: "0" }),
       isEditable(path) ? editing : EditorState.readOnly.of(true),
     ],

@@ -116,6 +116,9 @@ function hasStyles({ contentDocument: page }: HTMLIFrameElement): boolean {
 }
 
 function scrollToFragment(frame: Window, hash: string): void {
+  // The frame may just have got another width. `keepReadingPosition` must see that first, or it would undo the scroll.
+  frame.dispatchEvent(new Event("resize"))
+
   const target = frame.document.getElementById(decodeURIComponent(hash.slice(1)))
   if (target) target.scrollIntoView()
   else frame.scrollTo(0, 0)

@@ -106,5 +106,10 @@ function CodeMirror({ session }: SessionProps) {
     if (isCodeInFront && !matchMedia("(pointer: coarse)").matches) view.focus()
   }, [shown])
 
-  return <div ref={holder} class="codemirror" translate={false} />
+  // If zooming leaves room for only one side, it should be the one in which the student was working.
+  const onUse = (): void => {
+    if (!isCodeInFront) session.set({ isCodeInFront: true })
+  }
+
+  return <div ref={holder} onKeyDown={onUse} onPointerDown={onUse} class="codemirror" translate={false} />
 }

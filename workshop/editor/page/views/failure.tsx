@@ -1,6 +1,6 @@
 /** Shows one failure in full: its rule, its scenario, the line to look at, and hints. */
 import type { ComponentChildren } from "preact"
-import { formatLocation, type Location } from "../../../lib/location.ts"
+import { formatLocation } from "../../../lib/location.ts"
 import { isRelevantTo } from "../../../test-runner/compile/type-problems.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import type { ShownFailure, ShownRule } from "../../protocol.ts"
@@ -13,7 +13,7 @@ interface FailureProps extends SessionProps {
 }
 
 export function FailureHeading({ session, shown }: FailureProps) {
-  const { id, title, failure, location, passesOnReference, hasRunForLab } = shown
+  const { id, title, failure, passesOnReference, hasRunForLab } = shown
   const isUnwritten = failure.kind === "not-written"
   const blame = () => void session.run({ kind: "blame", project: session.state.stage.n })
 
@@ -26,7 +26,7 @@ export function FailureHeading({ session, shown }: FailureProps) {
         {passesOnReference ? (
           <button onClick={blame}>Find out which project makes it fail</button>
         ) : (
-          <GoToLine session={session} location={location} />
+          <GoToLine session={session} shown={shown} />
         )}
         {hasRunForLab && <button onClick={() => void session.openLab(id)}>See this test in the lab</button>}
         <HintButton session={session} shown={shown} />
@@ -35,15 +35,17 @@ export function FailureHeading({ session, shown }: FailureProps) {
   )
 }
 
-function GoToLine({ session, location }: SessionProps & { readonly location: Location }) {
+function GoToLine({ session, shown: { location, firstFunction } }: FailureProps) {
   const { file, line } = location
-  if (!session.canShow(location)) return null
+  const fileName = file.slice(file.lastIndexOf("/") + 1)
 
-  const name = file.slice(file.lastIndexOf("/") + 1)
-  const where = line === undefined ? name : `${name}, line ${line}`
+  const withoutLine = firstFunction ?? { name: fileName, location }
+  const target = line === undefined ? withoutLine : { name: `${fileName}, line ${line}`, location }
+  if (!session.canShow(target.location)) return null
+
   return (
-    <button class="go-to-line" onClick={() => session.show(location)}>
-      Go to {where}
+    <button class="go-to-line" onClick={() => session.show(target.location)}>
+      Go to <span translate={false}>{target.name}</span>
     </button>
   )
 }

@@ -39,6 +39,7 @@ export function OpenHints({ session }: SessionProps) {
 function HintView({ session, hint }: SessionProps & { readonly hint: OpenHint }) {
   const { tests } = session
   const { title, body } = hint
+  const isForAnotherTest = !tests.state.verdict?.failure?.hints.some((each) => each.title === title)
   const close = (): void => tests.setOpenHints(tests.state.openHints.filter((open) => open !== hint))
 
   const element = useRef<HTMLDivElement>(null)
@@ -51,6 +52,7 @@ function HintView({ session, hint }: SessionProps & { readonly hint: OpenHint })
       </button>
       <h3>
         <Prose text={title.charAt(0).toUpperCase() + title.slice(1)} />
+        {isForAnotherTest && <small> (a hint for test {hint.test})</small>}
       </h3>
       {body.split(/\n{2,}/).map((paragraph) => (
         <p key={paragraph}>

@@ -52,7 +52,9 @@ function Status({ session }: SessionProps) {
       return null
     case "tested": {
       const areTestsInView = session.state.panel === "tests" && session.rows.folded !== "second"
-      return verdict && !areTestsInView && <p>{formatSummary(verdict)}</p>
+      return (
+        verdict && !areTestsInView && <p class={verdict.isDone ? "good bold" : undefined}>{formatSummary(verdict)}</p>
+      )
     }
     case "running":
       return status.total > 0 && <p>{`Testing, ${status.decided} of ${status.total}`}</p>

@@ -1,8 +1,12 @@
 /** Formats, compares and classifies the values that a project returns. */
 import { dequal } from "dequal"
+import { formatWithOptions } from "node-inspect-extracted"
 
 // This package is Node's own code, so a failure shows a value exactly as it does in a terminal.
-export { format, inspect, stripVTControlCharacters } from "node-inspect-extracted"
+export { inspect, stripVTControlCharacters } from "node-inspect-extracted"
+
+/** For `console.log`. Node's default depth would hide the entries of a server's log. */
+export const format = (...values: readonly unknown[]): string => formatWithOptions({ depth: 5 }, ...values)
 
 export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => dequal(a, b)
 

@@ -12,6 +12,7 @@ export const isFramed = self !== top
 export const editor = surroundingEditor()
 
 document.body.classList.toggle("framed", isFramed && !editor)
+document.body.classList.toggle("in-editor", editor !== undefined)
 
 const themeKey = "vitepress-theme-appearance"
 
