@@ -19,7 +19,7 @@ export interface FramedPage {
 /** An address without its fragment, in the form that `data.framedPages` has. */
 export const pathOf = (address: string): string => address.replace(/(index\.html)?(#.*)?$/, "")
 
-/** A frame does not say whether its connection is slow or lost. So the first attempts are short, and later ones long. */
+/** A frame does not say whether its connection is slow or lost, so each attempt gets more time than the last. */
 const timeoutMsFor = (attempt: number): number => Math.min(attempt, 6) * 30_000
 
 export class Frames {
