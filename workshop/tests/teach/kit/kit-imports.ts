@@ -14,7 +14,7 @@ export function expectImportsToExist(kitFolder: string): void {
   const requireInKit = createRequire(join(kitFolder, "package.json"))
   const importedName = /(?:from |import\()"([^"]+)"/g
   const commentLine = /^ *\/?\*.*/gm
-  const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/contract\.ts$/
+  const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/(contract\.ts|tools\.js)$/
 
   function canImport(name: string, from: string): boolean {
     if (name.startsWith(".")) return existsSync(join(kitFolder, dirname(from), name))
