@@ -17,25 +17,29 @@ export function describeName(service: ts.LanguageService, path: string, at: numb
   if (isUnknownName) return null
 
   const definitions = inCourse(service.getDefinitionAtPosition(path, at))
+  const [definition] = definitions
+  const positions = {
+    from: info.textSpan.start,
+    to: ts.textSpanEnd(info.textSpan),
+    definition: definition && { file: definition.fileName.slice(1), offset: definition.textSpan.start },
+  }
+
   const named = typesAt(service, definitions)
   const isType = named.length > 0
+  if (isType) return { ...positions, signature: "", comment: "", types: formatTypes(service, named) }
 
   // TypeScript knows no definition for a type such as `Role` or `Term`, which stands for strings or numbers.
   const inferred = typesAt(service, inCourse(service.getTypeDefinitionAtPosition(path, at)))
-  const ofValue = inferred.length > 0 ? inferred : definitions.flatMap((each) => annotatedTypes(service, each))
-  const types = isType ? named : ofValue
+  const types = inferred.length > 0 ? inferred : definitions.flatMap((each) => annotatedTypes(service, each))
 
-  const [definition] = definitions
-  const comment = ts.displayPartsToString(info.documentation) || (definition && commentInContract(service, definition))
+  const ownComment = ts.displayPartsToString(info.documentation)
+  const comment = ownComment === "" && definition ? commentInContract(service, definition) : ownComment
 
-  return {
-    from: info.textSpan.start,
-    to: ts.textSpanEnd(info.textSpan),
-    signature: isType ? "" : formatSignature(info),
-    comment: isType ? "" : (comment ?? ""),
-    types: withParts(service, types).slice(0, maxTypes).map(formatDeclaration),
-    definition: definition && { file: definition.fileName.slice(1), offset: definition.textSpan.start },
-  }
+  return { ...positions, signature: formatSignature(info), comment, types: formatTypes(service, types) }
+}
+
+function formatTypes(service: ts.LanguageService, types: readonly TypeDeclaration[]): readonly string[] {
+  return withParts(service, types).slice(0, maxTypes).map(formatDeclaration)
 }
 
 /** The editor cannot show TypeScript's own declarations. */
