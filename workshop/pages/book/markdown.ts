@@ -84,7 +84,7 @@ export function parseDocument(path: string, markdown: string): Document {
 
 /** Returns pairs of a name and a value. The parser does not look into raw HTML, so its attributes are matched here. */
 function attributesOf({ type, content, attrs }: Token): readonly (readonly string[])[] {
-  if (attrs) return attrs
+  if (attrs) return attrs.map((pair) => pair.map(String))
   if (!type.startsWith("html")) return []
   return [...content.matchAll(/\s(\w+)="([^"]+)"/g)].map((match) => match.slice(1))
 }
