@@ -1,6 +1,7 @@
 /** Defines the commands of the `workshop` CLI, runs one, and turns errors into messages and exit codes. */
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"
+import { courseTitle } from "../pages/shared/navigation.ts"
 import { notWritableCodes, diskFullCodes, hasCode, workshopVersion } from "../lib/files.ts"
 import { Command, CommanderError, Help } from "commander"
 import { isAvailable } from "../course/sealed/kit-commands.ts"
@@ -31,7 +32,7 @@ const isListed = (command: Command): boolean =>
 /** Defines all commands and their options. */
 export function createProgram({ addTeachCommands, findInEditor }: Edition, effort = fullEffort): Command {
   const program = new Command("workshop")
-    .description("Build Raft in eleven projects. Without a command, shows your next step.")
+    .description(`${courseTitle}. Without a command, shows your next step.`)
     .showSuggestionAfterError()
     .enablePositionalOptions() // options after a subcommand belong to it
     .exitOverride()

@@ -12,7 +12,7 @@ import { formatReadme, type Description } from "./readme.ts"
 
 export const serverOf = (stage: Stage): string => `${folder("projects", stage)}/given/server.ts`
 
-const referenceLabel = "// From the Raft workshop's reference solution, and not by this repository's author.\n\n"
+const referenceLabel = "// From the Raft Workshop's reference solution, and not by this repository's author.\n\n"
 
 const licenceScope = `This licence covers the parts of this repository that come from the Raft
 workshop: its provided code, its skeletons and its reference solution.
@@ -62,7 +62,7 @@ function withoutWorkshop(text: string, stage: Stage): string {
   return text
     .replace(`npx workshop run ${stage.n}`, "npm run server --")
     .replace(sectionOfGuide, '"Limits" in README.md')
-    .replaceAll("docs/reference/operating.md", "the operating guide of the Raft workshop")
+    .replaceAll("docs/reference/operating.md", "the operating guide of the Raft Workshop")
     .replace(sectionHeading, "")
 }
 

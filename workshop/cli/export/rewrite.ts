@@ -205,5 +205,5 @@ function formatReplaced({ replaced }: Selection, links: FileLinks): string {
     const { specifier, name } = links.useReplacement(replacement)
     return formatNameList("export", [{ name, alias, isType: false }], specifier)
   })
-  return `\n// From the Raft workshop's reference solution:\n${lines.join("\n")}\n`
+  return `\n// From the Raft Workshop's reference solution:\n${lines.join("\n")}\n`
 }

@@ -1,6 +1,6 @@
 /** The title and the links in the header that the book, the game and the lab share. */
 
-export const courseTitle = "Raft, in eleven projects"
+export const courseTitle = "Raft Workshop"
 
 /** The description in a link's preview, for a page that has none of its own. */
 export const siteDescription = "Build the Raft consensus algorithm in eleven projects. Then try to break it."

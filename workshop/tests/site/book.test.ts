@@ -194,7 +194,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
       const page = await visit("lab/play.html#late-post", { viewport, colorScheme: "dark" })
       const look = async () => ({
         background: await page.evaluate("getComputedStyle(document.body).backgroundColor"),
-        nameX: (await page.getByRole("link", { name: "Raft, in eleven projects" }).boundingBox())?.x,
+        nameX: (await page.getByRole("link", { name: "Raft Workshop" }).boundingBox())?.x,
         links: await page.locator("#site-links a, .VPNavBarMenu a:not([href^=http])").allTextContents(),
       })
       const inGame = await look()

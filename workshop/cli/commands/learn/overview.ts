@@ -1,6 +1,7 @@
 /**
  * The overview, which `workshop` prints without a command: the student's progress in each project, and their next step.
  */
+import { courseTitle } from "../../../pages/shared/navigation.ts"
 import { isComplete, splitRequired, formatProgress } from "../../../course/required.ts"
 import { chosenRoute, skippedProjects, stagesOnRoute } from "../../../course/routes.ts"
 import { isAvailable } from "../../../course/sealed/kit-commands.ts"
@@ -37,7 +38,7 @@ export function overview(): string {
   const skipped = skippedProjects().filter((stage) => stage !== current)
   const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current, skipped.includes(stage)))
   const point = current && isStarted(current) ? findStoppingPoint(current) : undefined
-  const title = bold("Raft, in eleven projects") + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
+  const title = bold(courseTitle) + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
   const footer = ["", formatNextStep(current, point), "", ...formatPages(current, point), ...formatSuggestions()]
 
   const whole = ["", title, "", ...rows, ...footer].join("\n")

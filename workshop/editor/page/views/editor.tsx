@@ -32,7 +32,7 @@ export function Editor({ session }: SessionProps) {
       <header>
         <h1 class="visually-hidden">Write Raft in your browser</h1>
         <a class="home" href="../" aria-label={courseTitle}>
-          Raft<span>, in eleven projects</span>
+          Raft<span> Workshop</span>
         </a>
         <ProjectPicker session={session} />
         <PaneTabs session={session} />
