@@ -101,26 +101,40 @@ function split(line: string): string[] {
   return [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare ?? "")
 }
 
-try {
-  const { values, positionals: words } = parseArgs({
-    allowPositionals: true,
-    options: {
-      serve: { type: "boolean", default: false },
-      port: { type: "string", default: "6380" },
-      host: { type: "string", default: "127.0.0.1" },
-    },
-  })
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
-  const port = Number(values.port)
-  if (!Number.isInteger(port) || port < 0 || port > 65_535) {
-    throw new TypeError(`--port ${values.port}: expected a port between 0 and 65535`)
+/** Reads the command line. Exits with 2 if it is wrong. */
+function readOptions() {
+  try {
+    const { values, positionals: words } = parseArgs({
+      allowPositionals: true,
+      options: {
+        serve: { type: "boolean", default: false },
+        port: { type: "string", default: "6380" },
+        host: { type: "string", default: "127.0.0.1" },
+        help: { type: "boolean", short: "h" },
+      },
+    })
+
+    const port = Number(values.port)
+    if (!Number.isInteger(port) || port < 0 || port > 65_535) {
+      throw new Error(`--port ${values.port}: expected a port between 0 and 65535`)
+    }
+    return { ...values, port, words }
+  } catch (error) {
+    console.error(`${messageOf(error)}\n${usage}`)
+    return process.exit(2)
   }
+}
 
-  if (values.serve) await serve(values.host, port)
-  else if (words.length > 0) await sendOne(values.host, port, words)
-  else await repl(values.host, port)
+try {
+  const { host, port, words, ...flags } = readOptions()
+
+  if (flags.help) console.log(usage)
+  else if (flags.serve) await serve(host, port)
+  else if (words.length > 0) await sendOne(host, port, words)
+  else await repl(host, port)
 } catch (error) {
-  console.error(error instanceof Error ? error.message : String(error))
-  if (error instanceof TypeError) console.error(usage)
+  console.error(messageOf(error))
   process.exitCode = 1
 }

@@ -20,7 +20,10 @@ export interface Flags {
   readonly more: Readonly<Record<string, string | boolean | undefined>>
 }
 
-/** Reads `--cluster` and `--id`, which every console and server accepts, and any additional flags. */
+/**
+ * Reads `--cluster` and `--id`, which every console and server accepts, and any additional flags. With `--help`, it
+ * prints the usage and exits.
+ */
 export function readFlags(usage: string, more: FlagTypes = {}): Flags {
   try {
     const { values } = parseArgs({
@@ -28,9 +31,15 @@ export function readFlags(usage: string, more: FlagTypes = {}): Flags {
         ...more,
         cluster: { type: "string", default: join(import.meta.dirname, "cluster.json") },
         id: { type: "string" },
+        help: { type: "boolean", short: "h" },
       },
     })
-    const { id, cluster, ...others } = values
+    const { id, cluster, help, ...others } = values
+    if (help) {
+      console.log(`usage: ${usage}`)
+      process.exit(0)
+    }
+
     if (id === undefined) throw new Error("--id is missing: specify which server in the cluster to run")
     return { file: cluster, id, more: others }
   } catch (error) {

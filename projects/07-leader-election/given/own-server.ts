@@ -48,7 +48,7 @@ const maxCommandBytes = 60
 
 /** `npx workshop run 7j`: gives a server a real socket, clock and folder, and the lines that are typed. */
 export async function runServer(startServer: Exercise["startServer"]): Promise<void> {
-  if (process.argv.includes("--help")) {
+  if (process.argv.includes("--help") || process.argv.includes("-h")) {
     console.log(`usage: ${usage}`)
     return
   }

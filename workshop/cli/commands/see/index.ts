@@ -47,7 +47,7 @@ function addPrograms(program: Command): void {
       "[N]",
       "the project number (1, 2, 3, 5, 6, 7, 10 or 11), 7j for your own server, or a TypeScript file that may import projects",
     )
-    .argument("[options...]", "options for the program")
+    .argument("[options...]", "options for the program, which lists them with --help")
     .addOption(whoseOption("subject", "whose code to run").default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))
     .option("-e, --eval <code>", "run this TypeScript code instead; it can import projects, such as #04-the-log")

@@ -46,7 +46,8 @@ export async function run(
 ): Promise<void> {
   const { options, programArgs } = takeOurOptions(rest, leadingOptions)
   const { subject, on } = options
-  const { stage, name, contents } = programFor(first, options)
+  const wantsHelp = programArgs.includes("--help") || programArgs.includes("-h")
+  const { stage, name, contents } = programFor(first, options, wantsHelp)
   const subjectCode = findSubject(subject, stage)
   const requested = codeSourceForTool(subjectCode, stage, on)
 
@@ -60,11 +61,11 @@ export async function run(
   const source = { ...requested, referenceProjects: [...requested.referenceProjects, ...replaced.map(({ n }) => n)] }
   const built = await bundleText(source, contents, { sourcemap: "inline" }).catch(throwLoadError)
   const code = built.outputFiles[0]?.text ?? ""
-  printFallbacks(name, built.fallbacks)
+  if (!wantsHelp) printFallbacks(name, built.fallbacks)
 
   const isSnippet = options.eval !== undefined
   const isRaftServer = !isSnippet && (first === "10" || first === "11")
-  if (isRaftServer) warnOfDataFromOtherCode(code, programArgs)
+  if (isRaftServer && !wantsHelp) warnOfDataFromOtherCode(code, programArgs)
 
   // With --eval, the first argument does not name a program, so it is for the snippet.
   const args = isSnippet && first !== undefined ? [first, ...programArgs] : programArgs
@@ -152,7 +153,12 @@ interface Program {
   readonly contents: string
 }
 
-function programFor(target: string | undefined, { subject, eval: text }: RunProgramOptions): Program {
+/** @param wantsHelp  a project's program can print its usage before the student has written anything */
+function programFor(
+  target: string | undefined,
+  { subject, eval: text }: RunProgramOptions,
+  wantsHelp: boolean,
+): Program {
   if (text !== undefined) return { stage: fullStage, name: "your code", contents: text }
   if (target === undefined) throw new UsageError("expected a project, as in npx workshop run 1, or a TypeScript file")
 
@@ -169,7 +175,7 @@ function programFor(target: string | undefined, { subject, eval: text }: RunProg
 
   const stage = parseStage(target)
   const name = programOf(stage)
-  if (subject === "mine" && !isStarted(stage)) throw new NothingWritten([stage])
+  if (subject === "mine" && !isStarted(stage) && !wantsHelp) throw new NothingWritten([stage])
   return { stage, name, contents: `import "./${name}"` }
 }
 

@@ -4,8 +4,13 @@ import { formatReply, toBytes } from "../../../../../projects/01-kv-server/given
 import { LocalCluster } from "./local-cluster.ts"
 
 const words = process.argv.slice(2)
+const example = "npm run cli -- GET greeting"
+if (words[0] === "--help" || words[0] === "-h") {
+  console.log(`Sends one command to the leader, as in: ${example}`)
+  process.exit(0)
+}
 if (words.length === 0) {
-  console.error("Expected a command, as in: npm run cli -- GET greeting")
+  console.error(`Expected a command, as in: ${example}`)
   process.exit(2)
 }
 

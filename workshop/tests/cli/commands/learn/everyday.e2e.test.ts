@@ -88,6 +88,14 @@ test("--test runs one group, and the progress overview counts its tests", async 
   await clone.expectSuccess("", /4 The log day 1 4 of \d+ tests/)
 })
 
+test.each([1, 2, 11])("run %i prints its usage for --help, before anything is written", async (project) => {
+  const { code, out, err } = await clone.inSubprocess("run", String(project), "--help")
+
+  expect({ code, err }).toEqual({ code: 0, err: "" })
+  expect(out).toContain(`usage: npx workshop run ${project} `)
+  await expectUsageError(`run ${project} --subject reference --hlep`, "Unknown option", clone.inSubprocess)
+})
+
 test("projects in another folder can be tested, regardless of that folder's package.json", async () => {
   const other = join(clone.path, "other")
   cpSync(join(clone.path, "projects"), join(other, "projects"), { recursive: true })
