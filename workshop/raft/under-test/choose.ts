@@ -11,6 +11,7 @@ import { skippedProjects } from "../../course/routes.ts"
 import { formatProjects, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { isAvailable } from "../../course/sealed/kit-commands.ts"
 import { UsageError } from "../../lib/usage-error.ts"
+import { quoteForShell } from "../../lib/text/shell.ts"
 import { root } from "../../lib/root.ts"
 import { describeUnwritten, type Fallback } from "../../test-runner/compile/fallbacks.ts"
 import { requireOwnCode } from "../../test-runner/progress/own-code.ts"
@@ -120,7 +121,8 @@ async function load(choice: RaftOptions): Promise<LoadedChoice> {
       const written = await loadSubject(selected.subject, on)
       const isDefault = subject === undefined
       const why = isDefault && selected.subject === "reference" ? ", since you have skipped projects 4 to 7" : ""
-      const subjectOption = isDefault && selected.subject === "mine" ? "" : ` --subject ${selected.subject}`
+      const subjectOption =
+        isDefault && selected.subject === "mine" ? "" : ` --subject ${quoteForShell(selected.subject)}`
       return { ...written, label: written.label + why, repeatOptions: subjectOption + onOption }
     }
   }
@@ -180,7 +182,7 @@ async function loadChange(change: RaftChange): Promise<Pick<ChosenRaft, "raft" |
 
 function adviceFor({ raft: { id }, unsafe }: RaftChange): string {
   return unsafe === undefined
-    ? `No search has found this bug yet. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a test: npx workshop test 8 --bug ${id}).`
+    ? `This bug is not known to violate safety, which is all that a search checks. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a test: npx workshop test 8 --bug ${id}).`
     : `This bug does violate safety, in a cluster of ${unsafe}. A good fuzzer finds it, given enough schedules.`
 }
 

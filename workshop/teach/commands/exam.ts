@@ -27,6 +27,7 @@ import { formatPerson, personOf } from "../people/person.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
+import { quoteForShell } from "../../lib/text/shell.ts"
 import { bold, count, cyan, dim, formatJson, formatList, formatSome, icon, oneLine } from "../../lib/text/style.ts"
 import { parseTopics } from "../../pages/exam/exam-paper.ts"
 import { pointsField, totalPoints } from "../../pages/exam/questions.ts"
@@ -91,8 +92,7 @@ export async function make(list: string, options: MakeOptions): Promise<void> {
     warn("anybody who guesses this short seed can make the same papers. For a real exam, leave out --seed")
   }
 
-  const quotedOut = /\s/.test(out) ? `"${out}"` : out
-  print("\nAfter the exam, run: " + cyan(`npx workshop exam mark ${quotedOut}`))
+  print("\nAfter the exam, run: " + cyan(`npx workshop exam mark ${quoteForShell(out)}`))
 }
 
 /**

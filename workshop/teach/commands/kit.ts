@@ -12,6 +12,7 @@ import { kitFile, parseStages, stagesOf, type Stage, formatProjects } from "../.
 import { UsageError } from "../../lib/usage-error.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { print } from "../../lib/text/output.ts"
+import { quoteForShell } from "../../lib/text/shell.ts"
 import { bold, count, cyan, dim, green, icon, wrap, yellow } from "../../lib/text/style.ts"
 import { printKept } from "../../cli/commands/learn/update.ts"
 
@@ -85,7 +86,7 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
     printRelease(folder, released, added)
     if (existing.sources !== hashSources()) {
       print(yellow("The rest of the kit is out of date, or was made from a newer version than this repository has."))
-      print(yellow(`After you commit, run git pull here, and then: npx workshop kit ${folder} --update`))
+      print(yellow(`After you commit, run git pull here, and then: npx workshop kit ${quoteForShell(folder)} --update`))
     }
   }
 }

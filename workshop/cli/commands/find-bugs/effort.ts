@@ -8,6 +8,9 @@ import type { Program } from "../../../raft/program/index.ts"
 
 const defaultTimeLimitMs = 60_000
 
+/** The part of that time which the ordinary tries leave for those in edge-case clusters. */
+const edgeCaseReserveMs = 10_000
+
 /** For the editor in the browser, which shows a finding apart from the report. */
 export interface ViolationListener {
   readonly onViolation?: (description: string) => void
@@ -20,23 +23,43 @@ export interface Effort {
   isOver(): boolean
 }
 
+/** A command first makes its ordinary tries, and then a second round in edge-case clusters. */
+export interface Round extends Effort {
+  /** When the whole command has to end, by `performance.now()`. */
+  readonly deadline: number
+  /** In the second round: how the first one ended. */
+  readonly earlier?: RoundResult
+}
+
+interface RoundResult {
+  readonly tries: number
+  /** The command that makes the remaining tries, if the time ran out. */
+  readonly goOn: string | undefined
+}
+
+const hasEdgeCaseRound = ({ allowsEdgeCases }: ChosenRaft, seed: number): boolean =>
+  allowsEdgeCases && !isEdgeCaseSeed(seed)
+
 /**
  * Decides how many tries to make. If the user has `asked` for a number, exactly that many are made. Otherwise, the
- * command stops after the `usual` number or after a minute, whichever comes first.
+ * command makes the `usual` number, or as many as let it end within a minute.
  */
-export function effortFor(
-  { bug, subject }: Pick<RaftOptions, "bug" | "subject">,
-  asked: number | undefined,
-  usual: number,
-): Effort {
+export function firstRound(
+  { bug, subject, seed }: Pick<RaftOptions, "bug" | "subject"> & { readonly seed: number },
+  chosen: ChosenRaft,
+  { asked, usual }: { readonly asked: number | undefined; readonly usual: number },
+): Round {
   // The reference Raft has no time limit, so that the examples in the documents have the same result on a busy machine.
   const isReference = bug !== undefined || subject === "reference"
+  const hasTimeLimit = asked === undefined && !isReference
 
-  const deadline = performance.now() + defaultTimeLimitMs
-  return {
-    maxTries: asked ?? usual,
-    isOver: () => asked === undefined && !isReference && performance.now() > deadline,
-  }
+  const deadline = hasTimeLimit ? performance.now() + defaultTimeLimitMs : Infinity
+  const reserveMs = hasEdgeCaseRound(chosen, seed) ? edgeCaseReserveMs : 0
+  return { maxTries: asked ?? usual, deadline, isOver: () => performance.now() > deadline - reserveMs }
+}
+
+export function secondRound({ deadline }: Round, earlier: RoundResult, maxTries: number): Round {
+  return { maxTries, deadline, earlier, isOver: () => performance.now() > deadline }
 }
 
 /**
@@ -45,8 +68,8 @@ export function effortFor(
  * counterexamples are harder to read.
  * @returns the first of these seeds and their number, or `undefined` if there are none to try
  */
-export function announceEdgeCases({ allowsEdgeCases }: ChosenRaft, seed: number, count: number) {
-  if (!allowsEdgeCases || isEdgeCaseSeed(seed) || count < 1) return undefined
+export function announceEdgeCases(chosen: ChosenRaft, seed: number, count: number) {
+  if (!hasEdgeCaseRound(chosen, seed) || count < 1) return undefined
 
   print(dim(wrap("Now in edge-case clusters: large numbers, long logs, other names, changing members…", 0)))
   return { seed: edgeCaseSeed(seed), count: Math.floor(count) }
@@ -83,7 +106,7 @@ export function printNothingFound(text: string, { unit, count }: TryCount): void
 }
 
 export function printStoppedEarly(command: string): void {
-  print(`${dim("Stopped after a minute. To go on:")} ${cyan(command)}`)
+  print(`${dim("Stopped early, to take about a minute. To go on:")} ${cyan(command)}`)
 }
 
 /** Reports a violated invariant while the search for its consequences goes on. */

@@ -36,12 +36,14 @@ import { bold, clip, count, cyan, dim, red, wrap } from "../../../lib/text/style
 import {
   announceEdgeCases,
   type Effort,
-  effortFor,
+  firstRound,
   printBrokenInvariant,
   printCoverage,
   printNothingFound,
   printStoppedEarly,
   printWarning,
+  type Round,
+  secondRound,
   type ViolationListener,
 } from "./effort.ts"
 import { isUnwritten } from "../../../course/unwritten.ts"
@@ -79,19 +81,17 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
     const testing = await loadTesting(referenceSource, chosen.program?.invariants)
     const hunting = await loadHunting(chosen.raft)
     if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
-    return simulateWith(options, chosen, { simulation, hunting, testing })
+
+    const round = firstRound(options, chosen, { asked: options.seeds, usual: defaultSeeds })
+    return simulateWith(options, chosen, { simulation, hunting, testing }, round)
   })
 }
 
-/**
- * Makes the runs and prints their result. Returns true if none failed.
- * @param usualCount  given only for the follow-up runs in edge-case clusters: how many ordinary runs came before them
- */
-function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, usualCount?: number): boolean {
+/** Makes one round of runs and prints their result. Returns true if none failed. */
+function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, round: Round): boolean {
   const { seed, untilFailure } = options
-  const effort = effortFor(options, options.seeds, defaultSeeds)
   const started = performance.now()
-  const tried = runSeeds(options, chosen, tools, effort)
+  const tried = runSeeds(options, chosen, tools, round)
   chosen.confirmResult()
 
   const { found, last, slow } = tried
@@ -103,24 +103,26 @@ function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools
   }
 
   const runs = tried.hunts + tried.longRuns
-  printNothingFound(`${formatEffort(tried, started)}: no failures.`, { unit: "runs", count: usualCount ?? runs })
+  printNothingFound(`${formatEffort(tried, started)}: no failures.`, {
+    unit: "runs",
+    count: round.earlier?.tries ?? runs,
+  })
   if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
   printCoverage(chosen.program)
 
-  const seedsLeft = seed + effort.maxTries - 1 - last.seed
-  if (seedsLeft > 0) {
-    const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.repeatOptions}`
-    printStoppedEarly(`${command} --until-failure --seed ${last.seed + 1} --seeds ${seedsLeft}`)
-  }
+  const seedsLeft = seed + round.maxTries - 1 - last.seed
+  const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.repeatOptions} --until-failure`
+  const goOn =
+    round.earlier?.goOn ?? (seedsLeft > 0 ? `${command} --seed ${last.seed + 1} --seeds ${seedsLeft}` : undefined)
 
   const edgeCase = announceEdgeCases(chosen, seed, tried.hunts / huntsPerEdgeCase)
-  if (!edgeCase) return true
-  return simulateWith(
-    { ...options, faults: "nemesis", seed: edgeCase.seed, seeds: edgeCase.count },
-    chosen,
-    tools,
-    runs,
-  )
+  if (edgeCase) {
+    const next = secondRound(round, { tries: runs, goOn }, edgeCase.count)
+    return simulateWith({ ...options, faults: "nemesis", seed: edgeCase.seed }, chosen, tools, next)
+  }
+
+  if (goOn !== undefined) printStoppedEarly(goOn)
+  return true
 }
 
 function reportLastRun(

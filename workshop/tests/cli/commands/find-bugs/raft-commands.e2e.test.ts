@@ -1,7 +1,7 @@
 /** Tests `search`, `exhaust` and `simulate`, on planted bugs and on a student's Raft. */
 import { createHash } from "node:crypto"
 import { join } from "node:path"
-import { expect, test } from "vitest"
+import { expect, onTestFinished, test, vi } from "vitest"
 import type { Raft } from "../../../../../projects/08-testing/contract.ts"
 import { loadRaft, loadTesting } from "../../../../raft/loader/loader.ts"
 import { referenceSource } from "../../../../test-runner/compile/code-source.ts"
@@ -290,4 +290,18 @@ test("code that is not written is recognized, whatever its error says", async ()
   clone.write(world, `import { notImplemented } from "../not-implemented.ts"\n${stub}`)
 
   await clone.expectUsageError("simulate --tools mine --on mine --faults many", /`restart` is missing.* omit --on mine/)
+})
+
+test.each(["search", "simulate --until-failure"])("%s says that it has stopped only when it has", async (command) => {
+  solveElection()
+
+  // Each look at the clock takes half a second, so the minute is over after a few tries.
+  let now = 0
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 500))
+  onTestFinished(() => clock.mockRestore())
+
+  const { out } = await runInProcess(...command.split(" "), "--subject", clone.path)
+  expect(out).toMatch(/Now in edge-case clusters[^]*\nStopped early.* --seed \d{1,5} .*\n$/)
+  expect(out.match(/Stopped/g)).toHaveLength(1)
+  expect(out).toContain(`--subject "${clone.path}"`) // the path has spaces
 })
