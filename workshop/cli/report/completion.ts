@@ -1,9 +1,9 @@
 /** Formats what `workshop test` says when a project is done. */
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { bold, cyan, green } from "../../lib/text/style.ts"
-import { isDone, isStarted, stageAfter } from "../../test-runner/progress/progress.ts"
+import { isDone, isStarted, stageAfter, wasDone } from "../../test-runner/progress/progress.ts"
 import { savedResult } from "../../test-runner/progress/saved-results.ts"
-import { chosenRoute, projectsLeftOut, skippedProjects, stagesOnRoute, type Route } from "../../course/routes.ts"
+import { projectsLeftOut, stagesOnRoute } from "../../course/routes.ts"
 import {
   formatProjects,
   planningStage,
@@ -33,29 +33,17 @@ What does it lack? Answer four questions in ${cyan("projects/03-planning/PLAN.md
 `
 const electsLeaders = `${bold("Your code elects leaders.")} Watch it: ${cyan("npx workshop lab")}.\n`
 
-/**
- * The message for finishing a project. It depends on the route, because Raft is complete after project 7 on one route,
- * and after project 6 on the other.
- */
-const achievements: Readonly<Record<Route, ReadonlyMap<Stage, string>>> = {
-  whole: new Map([
-    [planningStage, wroteFeature],
-    [electionStage, builtRaft],
-    [systemStage, builtDatabase],
-  ]),
-  "raft-first": new Map([
-    [planningStage, wroteFeature],
-    [electionStage, electsLeaders],
-    [consensusStage, builtRaft],
-    [systemStage, builtDatabase],
-  ]),
-}
+const achievements: ReadonlyMap<Stage, string> = new Map([
+  [planningStage, wroteFeature],
+  [electionStage, electsLeaders],
+  [systemStage, builtDatabase],
+])
 
-/** A student who has skipped a part of Raft has not built it. */
+/** Raft's last project is 7 on one route and 6 on the other. It completes Raft only if the others have passed too. */
 function achievementFor(stage: Stage): string | undefined {
-  const achievement = achievements[chosenRoute() ?? "whole"].get(stage)
-  if (achievement !== builtRaft || !skippedProjects().some(({ kind }) => kind === "raft")) return achievement
-  return stage === electionStage ? electsLeaders : undefined
+  const mayBeLast = stage === electionStage || stage === consensusStage
+  const otherParts = stagesOnRoute().filter((other) => other.kind === "raft" && other !== stage)
+  return mayBeLast && otherParts.every(wasDone) ? builtRaft : achievements.get(stage)
 }
 
 /** @param optional  the next optional test that does not pass yet, if any */

@@ -18,4 +18,6 @@ export async function handleKeys(onKey: (key: string) => void): Promise<void> {
       onKey(key)
     }
   }
+
+  process.stderr.write("Stopped, because standard input has ended. This command reads keys, so run it in a terminal.\n")
 }

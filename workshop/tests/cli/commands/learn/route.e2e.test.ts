@@ -38,7 +38,7 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
     "test 7",
     "uses the reference solution to projects 5 and 6 until yours are done",
   )
-  expect(out).not.toMatch(/project 3|!/)
+  expect(out).not.toMatch(/project 3|!|built Raft/)
 
   const lead = 'return { set: { role: "leader", leader: node.id } }'
   edit("projects/05-log-replication/index.ts", /return notImplemented\("lead".*/, lead)
@@ -59,6 +59,9 @@ test("on the route Raft first, project 7 stays done while project 5 is half writ
   await clone.expectSuccess("test 5", "Next: npx workshop start 6")
   await clone.expectSuccess("", /✔ 7 Leader election day 3 done, including your own server ✔ 5 .* ▶ 6 /)
   await clone.expectSuccess("test 7c.9", /uses the reference solution to project 6 until yours is done.* my lead/)
+
+  clone.solve("06-consensus")
+  await clone.expectSuccess("test 6", "You have built Raft")
 })
 
 test("a chapter stays done while another one is half written or does not load, and the overview follows the new one", async () => {
