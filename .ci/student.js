@@ -1,10 +1,10 @@
 // Types a student's commands and checks what they print. It needs nothing but Node, so it runs on every system and in a
-// kit. Usage: node .ci/student.js [FOLDER] [--only TEXT]. It overwrites project 1 in that folder, which `reset` then
-// saves.
-import { spawn } from "node:child_process"
+// kit. Usage: node .ci/student.js [FOLDER] [--only TEXT]. It overwrites projects 1 and 4 in that folder, so use a fresh
+// clone.
+import { spawn, spawnSync } from "node:child_process"
 import console from "node:console"
 import { once } from "node:events"
-import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { get, request } from "node:http"
 import { text } from "node:stream/consumers"
 import { setTimeout as wait } from "node:timers/promises"
@@ -128,6 +128,47 @@ async function resetAndRestore() {
   await run("reset 1 --yes", exitCodes.success, /has been reset/)
 }
 
+/** Throws unless Vitest finds tests in a folder, and all of them pass. */
+function runVitest(folder, ...filters) {
+  const args = ["node_modules/vitest/vitest.mjs", "run", ...filters]
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, timeout: hangTimeoutMs })
+
+  if (status !== exitCodes.success) throw new Error(`Vitest failed in ${folder}:\n${stdout}${stderr}`)
+}
+
+/** Gives the student a finished project 4, and a test for it. A kit has no solution, so it gets one function. */
+function writeLogAndTest() {
+  const lastIndex = "export const lastIndex = (log) => log.base.index + log.entries.length"
+  const solution = isKit ? lastIndex : readFileSync("solutions/04-the-log/index.ts", "utf8")
+  writeFileSync("projects/04-the-log/index.ts", solution)
+
+  const test = `import { expect, test } from "vitest"
+    import { lastIndex } from "./index.ts"
+    test("the base counts", () => expect(lastIndex({ base: { index: 7, term: 2 }, entries: [] })).toBe(7))`
+  writeFileSync("projects/04-the-log/log.test.ts", test.replaceAll("\n", "\r\n"))
+}
+
+function runOwnTest() {
+  writeLogAndTest()
+  runVitest(".", "projects")
+}
+
+/** The export's own tests start three servers, and kill their leader. */
+async function exportAndTest() {
+  writeLogAndTest()
+  const folder = mkdtempSync("../export-")
+
+  try {
+    await run(`export ${folder}`, exitCodes.success, /Exported 2 files of yours/)
+
+    // This takes the place of `npm install`, so that the script needs no network.
+    cpSync("node_modules", `${folder}/node_modules`, { recursive: true, dereference: true })
+    runVitest(folder)
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
 /**
  * Repeats a command until it gets the expected reply, as any client must while there is an election. Tries each port in
  * turn, and returns the pattern's first group.
@@ -210,9 +251,14 @@ const steps = new Map([
   ["cluster of project 10", () => surviveLeaderFaults({ project: 10, firstPort: 18_001 })],
   ["cluster of project 11", () => surviveLeaderFaults({ project: 11, firstPort: 18_011 })],
   ["present", () => openPage("present day-1", /<section/)],
+  ["a test of one's own", runOwnTest],
+  ["export", exportAndTest],
 ])
 
-if (isKit) steps.delete("present")
+if (isKit) {
+  steps.delete("present")
+  steps.delete("export") // it waits for the solutions to be released
+}
 
 const testedProjects = isKit ? [4, 8] : [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]
 for (const project of testedProjects) {
