@@ -45,7 +45,7 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npm run soak -- --project 11 --minutes 30
 
-  # Checks, for each planted bug, that the first failure which `test` shows points to the mistake.
+  # Measures how often the first failure leads to a planted bug, in projects 4 to 7 and in a sample of the others.
   diagnosis:
     needs: whose
     if: needs.whose.outputs.isCourse == 'true'

@@ -1,6 +1,6 @@
 /**
  * Writes one file for an export. One of ours keeps only what is needed. One of the student's stays as it is, unless the
- * loader replaces some of its exports (ADR 9). Each of those becomes an ordinary re-export:
+ * loader replaces some of its exports (ADR 9). One that another file imports from it becomes a re-export:
  *
  *     export { handleAll } from "./replica.reference.ts"
  */
