@@ -33,7 +33,7 @@
  *     RequestVote, lastLog 3/2                  the candidate's log ends with entry 3 of term 2
  *     success 4                                 an AppendEntriesResponse with matchIndex 4; or `success false`
  *     voteGranted                               a RequestVoteResponse; or `voteGranted false`
- *     answered heartbeat                        a heartbeatTimeout, and the replies to any heartbeats without entries
+ *     answered heartbeat                        a heartbeatTimeout, and the replies to heartbeats that hold entries back
  *     propose then again                        two events, whose effects are combined; `again` repeats the last one
  *
  * The third cell lists fields of the server, its reply, effects, and phrases from `claims.ts`. Anything not mentioned
@@ -79,7 +79,7 @@ import { findLogHint } from "./log-hints.ts"
 import { eventOf, serverOf } from "./notation.ts"
 import { phrasesOf } from "./words.ts"
 import { beginRun, branchFrom } from "../raft/recording.ts"
-import { hasWorkLeft, refusalWithIndex, twoLeaders, whyImpossible } from "../reference.ts"
+import { hasWorkLeft, lastIndex, refusalWithIndex, twoLeaders, whyImpossible } from "../reference.ts"
 import type { Stepper } from "../simulated-cluster/stepped-cluster.ts"
 import { Trace, type TracedStep } from "../raft/trace.ts"
 import { testsOf, withCells } from "./table.ts"
@@ -201,13 +201,15 @@ function chooseRules(broken: readonly number[], cited: readonly number[]): reado
 /**
  * Plays the event `answered heartbeat`: a heartbeatTimeout, and then a successful reply to each heartbeat that has no
  * entries. Figure 2 allows such empty heartbeats, and a leader that uses them sends its entries only after the reply.
+ * A follower that has every entry does not reply, since a failure would then end with that irrelevant event.
  */
 function answeredHeartbeat(project: Project, start: CellOutcome): CellOutcome {
   let outcome = playEvent(project, start, "heartbeatTimeout")
   const heartbeats = sentOfType(outcome.effects.slice(start.effects.length), "AppendEntries")
 
   for (const { to, prevLogIndex, entries } of heartbeats) {
-    if (entries.length === 0) outcome = playEvent(project, outcome, `success ${prevLogIndex}, from ${to}`)
+    const holdsEntriesBack = entries.length === 0 && prevLogIndex < lastIndex(start.state.log)
+    if (holdsEntriesBack) outcome = playEvent(project, outcome, `success ${prevLogIndex}, from ${to}`)
   }
   return outcome
 }

@@ -32,7 +32,7 @@ function describeFunctionsRun(test: TestOutcome): readonly string[] {
     ["", formatFunctions(active)],
     ["returned nothing: ", formatFunctions(idle)],
     [ran.length > 0 ? "other parts: " : "", otherParts.join(", ")],
-    ["in the test's other calls: ", formatFunctions(elsewhere)],
+    ["at other times: ", formatFunctions(elsewhere)],
     ["never runs, as nothing calls or registers it: ", formatFunctions(unused)],
   ] as const
   return lines.filter(([, list]) => list !== "").map(([label, list]) => label + list)

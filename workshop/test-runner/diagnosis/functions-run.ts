@@ -10,7 +10,7 @@ export interface FunctionsRun {
   readonly active: readonly StudentFunction[]
   /** The guards, handlers and triggers that ran in these calls, but returned nothing. */
   readonly idle: readonly StudentFunction[]
-  /** The functions that ran in the test's other calls. One of them may have prepared a wrong state. */
+  /** The functions that ran on loading, or in the test's other calls. One of them may have prepared a wrong state. */
   readonly elsewhere: readonly StudentFunction[]
   /** The functions that nothing refers to. */
   readonly unused: readonly StudentFunction[]
