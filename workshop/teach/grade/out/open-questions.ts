@@ -50,6 +50,7 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
   const questions = [
     aboutUnknownAuthors(gradebook),
     aboutUncollected(gradebook),
+    aboutExtensions(gradebook),
     aboutUnreadable(gradebook),
     aboutDoubts(gradebook),
     ...describeProblems(gradebook, problems),
@@ -76,6 +77,23 @@ function aboutUncollected(gradebook: Gradebook): OpenQuestion {
   return {
     text: "Moodle's worksheet has a submission by these students, but no download had their work. Collect a new download, or set their scores by hand.",
     cases: waiting.map(describeWhose),
+  }
+}
+
+function aboutExtensions(gradebook: Gradebook): OpenQuestion {
+  const scores = allScores(gradebook).map(({ score }) => score)
+
+  const cases = gradebook.projects.flatMap((project) => {
+    const students = scores.filter((score) => score.project === project).flatMap((score) => score.unknownExtensions)
+    return [...new Set(students)].flatMap((student) => [
+      `# ${formatPerson(student)}: ${project.worksheetRowOf(student)?.status ?? ""}`,
+      `- { student: ${quoteStudent(student)}, projects: [${project.stage.n}], until: YYYY-MM-DD HH:MM }`,
+    ])
+  })
+
+  return {
+    text: 'The dates of these extensions in Moodle could not be read. Copy each line to "extensions" in course.yaml, and fill in its date.',
+    cases,
   }
 }
 

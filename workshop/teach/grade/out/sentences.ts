@@ -61,6 +61,9 @@ export function describeOutcome(score: ProjectScore, timeZone: string): string |
       return `Nothing${hasHandedIn ? " that counts" : ""} was handed in for project ${project.stage.n}.`
     }
     case "pending": {
+      if (outcome.waitsFor === "extension") {
+        return "There is no score yet, because the date of an extension in Moodle could not be read."
+      }
       if (outcome.waitsFor === "download") {
         return "There is no score yet, because the work in Moodle has not been collected."
       }

@@ -15,7 +15,10 @@ export interface WorksheetRow {
   readonly time: number | undefined
   /** As in `Submitted for grading - 1 day 9 hours late`. */
   readonly status: string
+  /** Whether the row has a time of submission, even one that we cannot read. */
+  readonly hasSubmission: boolean
   readonly extendedUntil: number | undefined
+  readonly hasUnreadableExtension: boolean
 }
 
 export const moodleAuthorsIn = ({ entries }: Collection): readonly Person[] =>
@@ -37,7 +40,7 @@ export function withMoodleTimes(
   rosters: readonly ClassList[],
   { projects, timeZone }: Settings,
 ): readonly Collection[] {
-  const rows = rosters.flatMap((roster) => rowsIn(roster, timeZone)).filter(hasSubmitted)
+  const rows = rosters.flatMap((roster) => rowsIn(roster, timeZone)).filter(saysWhen)
   const rowsOfProject = memoize((n: number) => {
     const own = collections.filter(({ project }) => project === n)
     return rowsByEntry(own, rows)
@@ -88,7 +91,7 @@ function withTime(entry: Entry, row: WorksheetRow | undefined, due: number | und
 
 const isLate = (status: string): boolean => /\blate\b/.test(status)
 
-const hasSubmitted = ({ time, status }: WorksheetRow): boolean => time !== undefined || isLate(status)
+const saysWhen = ({ time, status }: WorksheetRow): boolean => time !== undefined || isLate(status)
 
 const minuteMs = 60_000
 const unitsMs = { day: 24 * 60 * minuteMs, hour: 60 * minuteMs, min: minuteMs, sec: 1_000 }
@@ -108,12 +111,15 @@ export function rowsIn({ heading, rows }: ClassList, timeZone: string): readonly
     const modified = cells[heading.indexOf(moodleTimeHeading)] ?? ""
     const status = cells[heading.indexOf("Status")] ?? ""
     const until = /Extension granted until: ([^-]*)/.exec(status)?.[1]?.trim() ?? ""
+    const extendedUntil = parseMoodleTime(until, timeZone)
 
     return {
       person,
       status,
       time: parseMoodleTime(modified, timeZone),
-      extendedUntil: parseMoodleTime(until, timeZone),
+      hasSubmission: modified !== "" && modified !== "-",
+      extendedUntil,
+      hasUnreadableExtension: /extension/i.test(status) && extendedUntil === undefined,
     }
   })
 }

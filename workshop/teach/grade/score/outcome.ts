@@ -14,7 +14,11 @@ export type Outcome =
   | { readonly kind: "not due"; readonly score?: undefined; readonly due: number }
   | { readonly kind: "excused"; readonly score?: undefined; readonly reason: string }
   /** Something that could raise the score has not been downloaded or run yet, or needs the instructor. */
-  | { readonly kind: "pending"; readonly score?: undefined; readonly waitsFor: "download" | "run" | "decision" }
+  | {
+      readonly kind: "pending"
+      readonly score?: undefined
+      readonly waitsFor: "download" | "run" | "decision" | "extension"
+    }
 
 /** An outcome, and the points that it is out of. */
 export interface OutOf {

@@ -3,6 +3,7 @@
  * nothing else that they have handed in could be better.
  */
 import { isComplete } from "../../../course/required.ts"
+import type { Student } from "../../people/roster.ts"
 import { formatAuthors } from "../collect/source.ts"
 import type { Collection } from "../facts/facts.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
@@ -31,6 +32,8 @@ export interface ProjectScore {
   readonly best: GradedSubmission | undefined
   /** The submissions that keep the score pending. */
   readonly open: readonly Submission[]
+  /** Those of the student and their partners who have an extension whose date the instructor must give. */
+  readonly unknownExtensions: readonly Student[]
   /** The notes on the files that the student handed in last. */
   readonly remarks: readonly string[]
 }
@@ -48,16 +51,19 @@ export function scoreProject(context: ScoringContext, unclaimed: "names them" | 
     ({ collection, entry }) => project.collections.includes(collection) && entry.branch === undefined,
   )
   const deadline = deadlineFor(context, latest?.students ?? [student])
+  const unknownExtensions = decided ? [] : authorsWithUnknownExtension(context)
 
   function outcome(): Outcome {
     if (open.some(({ standing }) => standing.kind === "not run")) return { kind: "pending", waitsFor: "run" }
+
+    if (unknownExtensions.length > 0) return { kind: "pending", waitsFor: "extension" }
 
     // A repository has every skeleton from the first day, so a skeleton is no sign that the student has handed in.
     const isAbsent = !best || isNotStarted(best.verdict)
     const mayOwnUnclaimed = unclaimed === "names them" || (unclaimed === "anybody's" && isAbsent)
     if (open.length > 0 || mayOwnUnclaimed) return { kind: "pending", waitsFor: "decision" }
 
-    const isInMoodle = project.worksheetRowOf(student)?.time !== undefined
+    const isInMoodle = project.worksheetRowOf(student)?.hasSubmission === true
     if (isInMoodle && submissions.length === 0) return { kind: "pending", waitsFor: "download" }
 
     const due = deadline.due ?? deadline.closes
@@ -67,7 +73,19 @@ export function scoreProject(context: ScoringContext, unclaimed: "names them" | 
   }
 
   const remarks = latest?.entry.remarks ?? []
-  return { project, outcome: decided ?? outcome(), deadline, submissions, best, open, remarks }
+  return { project, outcome: decided ?? outcome(), deadline, submissions, best, open, unknownExtensions, remarks }
+}
+
+/** If we cannot read an extension in Moodle, one in `course.yaml` takes its place, provided that it names projects. */
+function authorsWithUnknownExtension({ project, decisions, student, sightings }: ScoringContext): readonly Student[] {
+  const { due, closes } = project.settings
+  if (due === undefined && closes === undefined) return []
+
+  const isAnswered = (author: Student): boolean =>
+    decisions.extensionsOf([author], project.stage.n).some(({ projects }) => projects !== undefined)
+
+  const authors = new Set([student, ...sightings.flatMap(({ students }) => students)])
+  return [...authors].filter((author) => project.worksheetRowOf(author)?.hasUnreadableExtension && !isAnswered(author))
 }
 
 /**
