@@ -34,7 +34,7 @@ export class Roster {
     this.heading = heading
     this.classList = { heading, rows }
     this.students = rows.map(({ person, otherIds, cells }) => {
-      const student = { ...person, cells, folderName: takeName(person, taken) }
+      const student = { ...person, cells, folderName: takeName(withLastingIdentifier(person), taken) }
       this.#byEmail.add(student, [person.email])
       this.#byId.add(student, [person.id, ...otherIds])
       this.#byName.add(student, [withFirstNameFirst(person.student), formatPerson(person)])
@@ -95,6 +95,11 @@ export class Roster {
     const hasLogin = (student: Student) => this.#logins.get(student)?.some((login) => hasWords(name, login)) === true
     return this.students.filter((student) => hasLogin(student) || hasFullName(name, student))
   })
+}
+
+/** Moodle's ids change with each week's worksheet, so an address makes a better name for a folder. */
+function withLastingIdentifier(person: Person): Person {
+  return hasMoodleId(person) && person.email !== null ? { ...person, id: null } : person
 }
 
 const hasLetter = (text: string): boolean => /\p{L}/u.test(text)

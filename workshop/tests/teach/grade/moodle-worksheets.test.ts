@@ -49,3 +49,10 @@ test("a kept worksheet that is damaged is an error", () => {
   for (const path of filesIn("results", folder)) writeFileSync(join(folder, path), "Identif")
   expect(() => store.read()).toThrow(/roster\.\w+\.csv was edited or is damaged/)
 })
+
+test("a student's feedback stays in one folder, although each worksheet gives them another id", () => {
+  for (const id of ["Participant 1", "Participant 21"]) {
+    const { rows } = gradebookOf({ roster: `Identifier,Full name,Email address\n${id},Ada,ada@x` })
+    expect(rows[0]?.student.folderName).toBe("Ada (ada@x)")
+  }
+})
