@@ -114,3 +114,11 @@ test("feedback has none of the instructor's paths", () => {
   expect(feedback).toMatch(/ENOENT[^]*open projects\/a.ts/)
   expect(feedback).not.toContain(root)
 })
+
+test("a command in a failure comes with a note for those whose kit has no suites", () => {
+  const scenario = "random schedule, seed 3 (to see every step: npx workshop test 5 --test 5a.1 --seed 3)"
+  const feedbackFor = (failure: Failure): string => feedbackOn(resultOf(5, { id: "5a.1", rule: 1, failure }))
+
+  expect(feedbackFor({ ...wrong("the logs differ"), scenario })).toMatch(/--seed 3.*needs the suites/s)
+  expect(feedbackFor(wrong("the logs differ"))).not.toContain("needs the suites")
+})
