@@ -17,9 +17,14 @@ import type { UploadContents } from "./upload-contents.ts"
 import type { Unreadable } from "./upload.ts"
 import { indexOf, isIn, usageOf } from "./used-files.ts"
 
+interface Version {
+  readonly files: ProjectFiles
+  /** Describes a file that we have put in the place of another, for the instructor to approve. */
+  readonly misplaced?: string | undefined
+}
+
 interface Versions {
-  /** `misplaced` describes a file that we have put in the place of another, for the instructor to approve. */
-  readonly versions: readonly { readonly files: ProjectFiles; readonly misplaced?: string | undefined }[]
+  readonly versions: readonly Version[]
   readonly unreadable: readonly Unreadable[]
   readonly remarks: readonly string[]
 }
@@ -30,6 +35,16 @@ interface MisplacedFile {
   /** Where it seems to belong. */
   readonly place: string
   readonly bytes: Buffer
+}
+
+/** What becomes of the misplaced files. */
+interface Placement {
+  /** These become a part of the first copy. */
+  readonly moved: readonly MisplacedFile[]
+  /** Each of these gets a version of its own. */
+  readonly tried: readonly MisplacedFile[]
+  /** These are left to the instructor. */
+  readonly untried: readonly MisplacedFile[]
 }
 
 /** Each copy costs a run of the suite. The files of any further ones count as misplaced. */
@@ -44,42 +59,47 @@ export function versionsOf(
   const parents = copiesOf(upload.files, stage).slice(0, maxCopies)
   const first = readCopy(undefined)
   const others = parents.slice(1).map(readCopy)
-
-  // A file whose place is empty, and that has no rival for it, can only belong there.
-  const misplaced = findMisplaced(stage, upload, [first, ...others])
-  const isEmpty = (place: string): boolean => [first, ...others].every((files) => !files.has(place))
-  const isOnlyFor = (place: string): boolean => misplaced.filter((file) => file.place === place).length === 1
-  const moved = misplaced.filter(({ place }) => isEmpty(place) && isOnlyFor(place))
-  const rivals = misplaced.filter((file) => !moved.includes(file) && !isUnchanged(stage, file.bytes))
+  const copies = [first, ...others]
+  const misplaced = findMisplaced(stage, upload, copies)
 
   const isAbsent = parents.length === 0 && misplaced.length === 0 && !first.has(indexOf(stage))
   if (isAbsent) return { versions: [], unreadable: unreadableWithoutProject(upload), remarks: [] }
 
-  const placed = withFiles(first, moved)
+  const plan = planPlacement(stage, misplaced, copies)
+  const placed = withFiles(first, plan.moved)
   const hasOnlyLooseFiles = parents.length === 0 && upload.unreadable.length === 0
   const main = hasOnlyLooseFiles ? withRestOfSkeleton(stage, placed) : placed
 
-  // A single rival is tried, so that a backup such as `old.ts` raises no question unless it is better.
-  const hasOneAlternative = rivals.length === 1 && others.length === 0
-  const tried = hasOneAlternative ? rivals : []
-  const untried = hasOneAlternative ? [] : rivals
-  const all = [
-    ...[main, ...others].map((files) => ({ files, misplaced: describeOurFolder(stage, parents) })),
-    ...tried.map((file) => ({ files: withFiles(main, [file]), misplaced: oneLine(describeMisplaced(file)) })),
-  ]
+  const ofCopies = [main, ...others].map((files) => ({ files, misplaced: describeOurFolder(stage, parents) }))
+  const alternatives = plan.tried.map((file) => alternativeWith(main, file))
+  const candidates = [...ofCopies, ...alternatives]
 
-  const remarks = [
-    ...describeCopies(stage, parents),
-    ...moved.map(({ path, place }) => `${path} was graded as ${place}`),
-    ...rivals.map(describeMisplaced),
-  ]
-  const unreadable = [
-    ...upload.unreadable,
-    ...(all.length === 1 ? unreadableBesideSkeleton(stage, main, upload) : []),
-    ...untried.map((file) => ({ reason: describeMisplaced(file), evidence: file.bytes })),
-    ...all.flatMap(({ files }) => gapsIn(stage, files)),
-  ]
-  return { versions: all.filter(({ files }) => files.has(indexOf(stage))), unreadable, remarks: remarks.map(oneLine) }
+  return {
+    versions: candidates.filter(({ files }) => files.has(indexOf(stage))),
+    unreadable: unreadableWithProject(stage, upload, candidates, plan.untried),
+    remarks: [...describeCopies(stage, parents), ...describePlacement(plan)].map(oneLine),
+  }
+}
+
+function planPlacement(stage: Stage, misplaced: readonly MisplacedFile[], copies: readonly ProjectFiles[]): Placement {
+  // A file whose place is empty, and that has no rival for it, can only belong there.
+  const isEmpty = (place: string): boolean => copies.every((files) => !files.has(place))
+  const isOnlyFor = (place: string): boolean => misplaced.filter((file) => file.place === place).length === 1
+  const moved = misplaced.filter(({ place }) => isEmpty(place) && isOnlyFor(place))
+
+  // A single rival is tried, so that a backup such as `old.ts` raises no question unless it is better.
+  const rivals = misplaced.filter((file) => !moved.includes(file) && !isUnchanged(stage, file.bytes))
+  const hasOneAlternative = rivals.length === 1 && copies.length === 1
+  return hasOneAlternative ? { moved, tried: rivals, untried: [] } : { moved, tried: [], untried: rivals }
+}
+
+function describePlacement({ moved, tried, untried }: Placement): readonly string[] {
+  const rivals = [...tried, ...untried]
+  return [...moved.map(({ path, place }) => `${path} was graded as ${place}`), ...rivals.map(describeMisplaced)]
+}
+
+function alternativeWith(main: ProjectFiles, file: MisplacedFile): Version {
+  return { files: withFiles(main, [file]), misplaced: oneLine(describeMisplaced(file)) }
 }
 
 /** Moves files to their places. Whatever imported one by its old name then lacks it. */
@@ -145,6 +165,20 @@ function findMisplaced(
   }
 
   return misplaced
+}
+
+function unreadableWithProject(
+  stage: Stage,
+  upload: UploadContents,
+  versions: readonly Version[],
+  untried: readonly MisplacedFile[],
+): readonly Unreadable[] {
+  const onlyVersion = versions.length === 1 ? versions[0] : undefined
+  const besideSkeleton = onlyVersion ? unreadableBesideSkeleton(stage, onlyVersion.files, upload) : []
+  const unplaced = untried.map((file) => ({ reason: describeMisplaced(file), evidence: file.bytes }))
+  const gaps = versions.flatMap(({ files }) => gapsIn(stage, files))
+
+  return [...upload.unreadable, ...besideSkeleton, ...unplaced, ...gaps]
 }
 
 /** Finds what keeps a version from being the whole project: files that are missing, damaged or mixed up. */
