@@ -18,6 +18,18 @@ export function studentTests(folder = "projects"): TestProjectInlineConfiguratio
   }
 }
 
+/** Says what to do when there is no test yet. Vitest only shows its patterns, and fails, since nothing has passed. */
+export function emptyRunReporter(logger: Pick<Console, "warn">) {
+  return {
+    onTestRunStart(files: readonly unknown[]): void {
+      if (files.length > 0) return
+
+      logger.warn("Found no test of your own. Write one in projects/, in a file named *.test.ts.")
+      logger.warn("docs/learn/own-tests.md has an example to begin with.\n")
+    },
+  }
+}
+
 /** Gives Vitest each test file as a bundle, since only our bundler lets unwritten functions fall back (ADR 9). */
 function bundlingPlugin(): Plugin {
   let running: Vitest | undefined
@@ -28,6 +40,9 @@ function bundlingPlugin(): Plugin {
 
     configureVitest({ vitest, project }) {
       running = vitest
+
+      // Beside other projects, an empty run may have been meant for the suites.
+      if (vitest.projects.length === 1) vitest.config.reporters.push(emptyRunReporter(vitest.logger))
 
       // In watch mode, Vitest would keep a bundle until the test file itself changes.
       vitest.config.reporters.push({
