@@ -4,6 +4,7 @@ import {
   kvServerStage,
   planningStage,
   replicationStage,
+  simulationStage,
   stages,
   stagesOfWholeRaft,
   testingStage,
@@ -30,9 +31,12 @@ function referencesFor(commandLine: string): readonly Stage[] {
   if (commandLine.includes("--route raft-first")) return referencesForRaftFirst
   if (/--(subject|on) reference/.test(commandLine)) return stages
 
-  // The reference fuzzer is sealed with the suites. A kit without them builds it from the solutions.
-  const buildsFuzzer = kit?.suites === false && /^npx workshop (search|exhaust|simulate)\b/.test(commandLine)
-  return buildsFuzzer ? [...stagesOfWholeRaft, testingStage] : []
+  // The reference fuzzer and simulator are sealed with the suites. A kit without them builds both from the solutions.
+  if (kit?.suites !== false) return []
+
+  const forFuzzer = [...stagesOfWholeRaft, testingStage]
+  if (commandLine.startsWith("npx workshop simulate")) return [...forFuzzer, simulationStage]
+  return /^npx workshop (search|exhaust)\b/.test(commandLine) ? forFuzzer : []
 }
 
 /** Whether this copy of the course has all that a command may need. The full repository always does. */

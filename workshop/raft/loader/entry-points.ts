@@ -65,12 +65,12 @@ export const entries: Readonly<Record<EntryName, EntryPoint>> = {
   fuzzer: { file: "solutions/tools/fuzzer/index.ts", stages: [...stagesOfWholeRaft, testingStage] },
   simulation: {
     file: `${entriesFolder}/simulation.ts`,
-    stages: [...stagesOfWholeRaft, simulationStage],
+    stages: [...stagesOfWholeRaft, testingStage, simulationStage],
     external: [simulatedProject],
   },
   hunt: {
     file: "solutions/tools/hunt/index.ts",
-    stages: [...stagesOfWholeRaft, simulationStage],
+    stages: [...stagesOfWholeRaft, testingStage, simulationStage],
     external: [simulatedProject],
   },
   rules: { file: "tests/support/raft/broken-rules.ts", stages: [] },

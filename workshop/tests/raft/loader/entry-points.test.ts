@@ -28,3 +28,7 @@ const imports: { readonly [E in EntryName]: () => Promise<Checked[E]> } = {
 test.each(allEntries)("the loader bundles the file that is checked here as %s", (name) => {
   expect(String(imports[name])).toContain(entries[name].file)
 })
+
+test("a kit asks for project 8 before it bundles the simulator, which imports it", () => {
+  for (const { stages } of [entries.simulation, entries.hunt]) expect(stages.map(({ n }) => n)).toContain(8)
+})
