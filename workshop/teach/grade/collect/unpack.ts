@@ -94,9 +94,18 @@ function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
 /** Unix programs store a file's type in the top four bits of its zip attributes: see `S_IFLNK` in stat(2). */
 const symbolicLinkType = 0o12
 
+/**
+ * Hides the paths from the library, which refuses an archive if two of them lead to the same file. With a name such as
+ * `..\Ada\index.ts`, one student could otherwise make the whole class's download unreadable.
+ */
+const opaqueNames = {
+  efs: true,
+  encode: (name: string) => Buffer.from(name, "hex"),
+  decode: (bytes: Uint8Array) => Buffer.from(bytes).toString("hex"),
+}
+
 function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[] {
-  const decoder = { efs: true, encode: (text: string) => Buffer.from(text), decode: decodeEntryName }
-  const zip = unlessDamaged(() => new AdmZip(bytes, { decoder }))
+  const zip = unlessDamaged(() => new AdmZip(bytes, { decoder: opaqueNames }))
   addToTotal(unpacked, zip.getEntryCount(), 0)
 
   const entries = unlessDamaged(() => zip.getEntries())
@@ -106,18 +115,18 @@ function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[
   return files.map((entry) => {
     const { attr, size, time } = entry.header
     const isLink = attr >>> 28 === symbolicLinkType
-    const path = entry.entryName.replaceAll("\\", "/") // some Windows programs write backslashes
-    return { path, size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
+    return { path: pathOf(entry), size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
   })
 }
 
-/** The library makes an entry for each folder in a path, which takes minutes for one with thousands of them. */
+/** A zip file can have thousands of folders in a path, which no real upload does. */
 const maxFoldersInPath = 100
 
-function decodeEntryName(bytes: Uint8Array): string {
-  const name = decodeName(bytes)
-  if (name.split("/").length > maxFoldersInPath) throw new Error("a path is too deep")
-  return name
+function pathOf({ rawEntryName }: AdmZip.IZipEntry): string {
+  const name = decodeName(rawEntryName)
+  if (name.split("/").length > maxFoldersInPath) throw new Error("a path in it is too deep")
+
+  return name.replaceAll("\\", "/") // some Windows programs write backslashes
 }
 
 function readEntry(entry: AdmZip.IZipEntry): Buffer {
@@ -128,18 +137,15 @@ function readEntry(entry: AdmZip.IZipEntry): Buffer {
   return bytes
 }
 
-/** Offsets in a zip file's records: see sections 4.3.7 and 4.3.16 of PKWARE's APPNOTE.TXT. */
-const zipOffsets = { nameLength: 26, name: 30, entriesOnDisk: 8, entriesInTotal: 10 }
+/** Offsets in a zip file's records: see section 4.3.7 of PKWARE's APPNOTE.TXT. */
+const zipOffsets = { nameLength: 26, name: 30 }
 
 /**
  * No checksum covers a zip file's directory, so damage there can rename or hide a file. But the format has the number
- * of entries and each name twice, and we can compare them.
+ * of entries and each name twice, so they can be compared. The library compares the numbers.
  */
 function hasIntactDirectory(bytes: Buffer, entries: readonly AdmZip.IZipEntry[]): boolean {
   const numberAt = (offset: number): number => unlessDamaged(() => bytes.readUInt16LE(offset))
-
-  const end = bytes.lastIndexOf("PK\x05\x06")
-  if (numberAt(end + zipOffsets.entriesOnDisk) !== numberAt(end + zipOffsets.entriesInTotal)) return false
 
   return entries.every(({ header: { offset }, rawEntryName }) => {
     const name = bytes.subarray(offset + zipOffsets.name).subarray(0, numberAt(offset + zipOffsets.nameLength))
