@@ -223,7 +223,8 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
 
       rmSync(n1, { recursive: true })
       renameSync(n2, n1)
-      await assertRejects(cluster.start("n1"), { mentions: [n1, "n2"] }, "n1 is started on n2's folder")
+      // "n2" alone would not do, since the temporary folder's random name may contain it.
+      await assertRejects(cluster.start("n1"), { mentions: [n1, "of n2"] }, "n1 is started on n2's folder")
     },
   )
 
