@@ -207,7 +207,7 @@ group("1a", "The state machine", () => {
         assertMatches(
           project.apply(state, increment).result,
           error(notInteger),
-          `SET n ${show(text)}; ${show(increment)}`,
+          `SET n ${show(text)}; ${increment.name} ${increment.args.map((arg) => show(arg)).join(" ")}`,
         )
       }
     }

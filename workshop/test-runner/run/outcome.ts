@@ -129,7 +129,10 @@ interface FailureInLessonStep extends OrderedTest {
 function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLessonStep {
   const spec = readSpec(outcome.stage)
   const { id, timeFactor, failure } = test
-  const ordered = { id, timeFactor, rules: [...test.rules, ...brokenRules(outcome, test)] }
+
+  // Modifying an argument fails tests from the first step on, even if the rule against it comes later.
+  const broken = failure?.kind === "mutated" ? [] : brokenRules(outcome, test)
+  const ordered = { id, timeFactor, rules: [...test.rules, ...broken] }
 
   // If the failure names the broken rules, it belongs to the lesson step of those rules, even if the test itself
   // belongs to a later step. A generated scenario keeps its place, so that it does not overtake a hand-written one.

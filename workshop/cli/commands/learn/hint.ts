@@ -9,32 +9,44 @@ import { hintsPath, readSpec } from "../../../course/spec.ts"
 import { type Stage, titleOf } from "../../../course/stages.ts"
 import { bold, dim, wrap } from "../../../lib/text/style.ts"
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
-import { prefer } from "../../../lib/prefer.ts"
+import { isTestOrGroup, rulesTestedBy } from "./named-tests.ts"
 import { formatNumbered } from "../../../lib/text/list.ts"
 
 type FailingTest = Pick<TestInfo, "id" | "rules">
 
 const doesNotLoad = "Your files do not load, so no hint can help yet. Fix the error that the test shows first."
 
-export function hint(projectArgument: string | undefined): string {
-  const stage = namedStage(projectArgument)
-  const shownFailure = savedResult(stage)?.shownFailure
-  const group = groupNamed(stage, projectArgument)
-
-  const isOfOtherGroup = group && shownFailure && groupOf(shownFailure) !== group.id
-  const subject = isOfOtherGroup ? group : (shownFailure ?? group)
-  const failing = shownFailure?.doesNotLoad ? "load" : subject
-  const text = nextHint(stage, failing, `npx workshop hint ${group?.id ?? stage.n}`)
+/** @param target  a project, one of its files, a test or a group of tests */
+export async function hint(target: string | undefined): Promise<string> {
+  const stage = namedStage(target)
+  const text = target !== undefined && isTestOrGroup(target) ? await hintForTests(stage, target) : hintForLastRun(stage)
   return `${dim(titleOf(stage))}\n\n${text}`
 }
 
-/** If the command's argument names a group of tests, such as `7j`, returns that group with its rules. */
-function groupNamed(stage: Stage, id = ""): FailingTest | undefined {
-  const rules = readSpec(stage).rules.filter(({ group }) => group === id)
-  if (id === "" || rules.length === 0) return undefined
+async function hintForTests(stage: Stage, id: string): Promise<string> {
+  const command = `npx workshop hint ${id}`
 
-  // With an optional rule among them, `hintsFor` would ignore the required ones.
-  return { id, rules: prefer(rules, ({ isOptional }) => !isOptional).map(({ number }) => number) }
+  // A failure may know which of its test's rules are broken.
+  const failure = savedResult(stage)?.shownFailure
+  if (failure?.doesNotLoad) return nextHint(stage, "load", command)
+  if (failure && [failure.id, groupOf(failure)].includes(id)) return nextHint(stage, failure, command)
+
+  const rules = await rulesTestedBy(stage, id)
+  return nextHint(stage, { id, rules: rules.map(({ number }) => number) }, command)
+}
+
+function hintForLastRun(stage: Stage): string {
+  const result = savedResult(stage)
+  const failure = result?.shownFailure
+  const text = nextHint(stage, failure?.doesNotLoad ? "load" : failure, `npx workshop hint ${stage.n}`)
+  if (failure && !result.isEdited) return text
+
+  // The student may be elsewhere by now, for example in an experiment, which runs no test.
+  const basis = failure
+    ? "This is for your last test run, and your code has changed since."
+    : "No failing test is on record, so the hints come in order."
+  const advice = `For a particular step, name its tests, as in: npx workshop hint ${stage.n}b`
+  return `${text}\n${dim(wrap(`${basis} ${advice}`, 0))}`
 }
 
 /**

@@ -133,7 +133,12 @@ test("the student's own earlier projects are used by default, and the reference 
 
 test("hints are shown one at a time", async () => {
   await clone.expectSuccess("hint", /^Project \d+ · .* \(hint 1 of /)
-  await clone.expectSuccess("hint", "(hint 2 of ")
+  await clone.expectSuccess("hint", /\(hint 2 of .* No failing test is on record/)
+})
+
+test("a hint is for the test that is named", async () => {
+  await clone.expectSuccess("hint 1a.16", /Whole numbers \(hint 1 of \d for 1a\.16\)/)
+  await expectUsageError("hint 1a.99", "unknown test or group", clone.inSubprocess)
 })
 
 test("diff and solution ask for confirmation", async () => {
