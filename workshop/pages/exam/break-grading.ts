@@ -4,7 +4,7 @@
 import { count } from "../../lib/text/style.ts"
 import { remarksOnFlaw } from "../game/game.ts"
 import { harmIn } from "../game/harm.ts"
-import { formatMove, formatMoves, parseMoves, serversIn, type Move } from "../game/moves.ts"
+import { formatMove, formatMoves, maxMoves, parseMoves, serversIn, type Move } from "../game/moves.ts"
 import { newNearMisses } from "../game/near-misses.ts"
 import type { PlayedMove } from "../game/play.ts"
 import { nodeIn, type GameState } from "../game/game-state.ts"
@@ -21,6 +21,11 @@ import { describeDoubt, readMoves, suggestMove, type WrittenMoves } from "./writ
 
 export function gradeBreak(question: BreakQuestion, answer: string, examRafts: ExamRafts): QuestionResult {
   const written = readMoves(answer)
+  if (written.moves.length > maxMoves) {
+    const text = `This answer has ${written.moves.length} moves, too many to replay. The limit is ${question.limit}.`
+    return { points: 0, remarks: [{ text }], reviewNotes: [text] }
+  }
+
   const graded = gradeMoves(question, written, examRafts)
   if (written.isPlain || graded.points === pointsFor.break || graded.reviewNotes.length > 0) return graded
 

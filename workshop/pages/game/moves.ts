@@ -67,15 +67,19 @@ const formatHold = (hold: Hold | null): string => (hold === null ? "" : `, hold 
 
 export const formatMoves = (moves: readonly Move[]): string => moves.map(formatMove).join("; ")
 
+/** No level needs even ten moves, and a game of a thousand would freeze the page. */
+export const maxMoves = 200
+
 /**
  * Parses moves that are separated by semicolons or line breaks. Case, commas, hyphens and the word "and" do not matter.
- * @throws Error that quotes the first text that is not a move
+ * @throws Error that quotes the first text that is not a move, or says that there are too many
  */
 export function parseMoves(text: string): readonly Move[] {
-  return text
-    .split(/[;\n]/)
-    .filter((line) => line.trim() !== "")
-    .map(parseMove)
+  const lines = text.split(/[;\n]/).filter((line) => line.trim() !== "")
+  if (lines.length > maxMoves) {
+    throw new Error(`That makes ${lines.length} moves, but a game can have at most ${maxMoves}. Start the level again.`)
+  }
+  return lines.map(parseMove)
 }
 
 const isServer = (word: string): boolean => /^n[1-9]$/.test(word)
@@ -91,10 +95,10 @@ function parseMove(text: string): Move {
 
   // The words with `N` in place of each server, such as "N copies to N".
   const shape = words.map((word) => (isServer(word) ? "N" : word)).join(" ")
-  if (/^(elect N|N wins) with( N)+$/.test(shape)) return { kind: "elect", server, voters: others }
+  if (/^(elect N|N wins) with( N){1,9}$/.test(shape)) return { kind: "elect", server, voters: others }
   if (/^N copies to N( hold (request|reply))?$/.test(shape)) return { kind: "replicate", server, other, hold }
   if (/^N asks N( hold (request|reply))?$/.test(shape)) return { kind: "requestVote", server, other, hold }
-  if (/^read from N( with( N)+)?$/.test(shape)) return { kind: "read", server, reachable: others }
+  if (/^read from N( with( N){1,9})?$/.test(shape)) return { kind: "read", server, reachable: others }
   if (shape === "write to N") return { kind: "write", server }
   if (shape === "restart N") return { kind: "restart", server }
   if (shape === "N times out") return { kind: "timeout", server }

@@ -8,7 +8,7 @@ import { loadLabRaft, loadProgram, type LabRaft } from "../../raft/scenes/load-r
 import type { LocatedFunctions } from "../../raft/scenes/locate-functions.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
 import type { ReplayResponse } from "../../raft/scenes/replay.ts"
-import { programInScenes, type Scene } from "../../raft/scenes/scene.ts"
+import { programInScenes, serverCount, type Scene } from "../../raft/scenes/scene.ts"
 import { checkTestRun } from "./test-replay.ts"
 import type { TestRun } from "./test-run.ts"
 
@@ -28,8 +28,8 @@ export interface Lab {
 }
 
 const labRequest = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("replay"), raft: z.string(), servers: z.number(), actions: z.string() }),
-  z.object({ kind: z.literal("search"), raft: z.string(), servers: z.number(), seed: z.number() }),
+  z.object({ kind: z.literal("replay"), raft: z.string(), servers: serverCount, actions: z.string() }),
+  z.object({ kind: z.literal("search"), raft: z.string(), servers: serverCount, seed: z.int().min(0) }),
   z.object({ kind: z.literal("test") }),
 ])
 
@@ -72,7 +72,9 @@ export function labBackend({ raft: startedWith, on, program, test }: Lab) {
   }
 
   async function handle(body: unknown): Promise<unknown> {
-    const request = labRequest.parse(body)
+    const { data: request, error } = labRequest.safeParse(body)
+    if (error) throw new Error(`invalid request: ${z.prettifyError(error)}`)
+
     if (request.kind === "test") {
       testAnswer ??= runTest()
       return await testAnswer

@@ -4,12 +4,12 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { isIP, isIPv6, type AddressInfo } from "node:net"
 import { basename, extname } from "node:path/posix"
 import { unescape } from "node:querystring"
-import { json } from "node:stream/consumers"
 import type { After } from "../../lib/clean-up.ts"
 import { isFree } from "../../lib/ports.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import type { Files } from "../../lib/files.ts"
+import { readLimitedText } from "../../lib/limited-text.ts"
 
 /** Where a page is served. */
 export interface ListenOptions {
@@ -94,7 +94,7 @@ async function respond(
   if (refusal !== undefined) {
     writeHead(response, 403).end(refusal)
   } else if (handle && request.method === "POST" && basename(path) === "api") {
-    const result = await handle(await json(request))
+    const result = await handle(JSON.parse(await readLimitedText(request, "the request")))
     writeHead(response, 200, "application/json").end(JSON.stringify(result))
   } else if (basename(path) === "events") {
     writeHead(response, 200, "text/event-stream").write(":\n\n") // an empty comment, which flushes the headers

@@ -77,8 +77,20 @@ function parseAction(text: string): SceneAction {
   return action
 }
 
+/** The longest run that the lab replays. At normal speed, three servers take about an hour for it. */
+export const maxActions = 10_000
+
+export function refuseTooManyActions(count: number): void {
+  if (count <= maxActions) return
+  throw new Error(`this run has ${count} actions, but the lab can show at most ${maxActions}. Use a shorter run`)
+}
+
 /** Parses actions that are separated by white space. */
-export const parseActions = (text: string): readonly SceneAction[] => text.match(/\S+/g)?.map(parseAction) ?? []
+export function parseActions(text: string): readonly SceneAction[] {
+  const words = text.match(/\S+/g) ?? []
+  refuseTooManyActions(words.length)
+  return words.map(parseAction)
+}
 
 function parseServerAction(text: string): SceneAction | undefined {
   const [, letter, digit, command] = /^([a-z])([1-9])(?::(\S+))?$/.exec(text) ?? []

@@ -5,7 +5,7 @@ import type { BrokenRule, RuleChecker } from "../invariants/rule-checker.ts"
 import type { TestingWithInvariants } from "../invariants/with-invariants.ts"
 import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { checkStep, type Helpers } from "./check-step.ts"
-import { countSharedActions } from "./notation.ts"
+import { countSharedActions, refuseTooManyActions } from "./notation.ts"
 import { canArrive, noOutages, outagesAfter, type Outages } from "./outages.ts"
 import { hasProject11, readResults, staleRead } from "./reads.ts"
 import { emptyStepRecord, serverOf, type ReplayRequest, type ReplayResponse, type StepRecord } from "./replay.ts"
@@ -15,6 +15,8 @@ type ReplayedRaft = Raft & Helpers & { readonly restart?: (before: RaftNode) => 
 
 interface WorldWithOutages extends World {
   readonly outages: Outages
+  /** Roughly how much memory the replay takes up to here. */
+  readonly bytes: number
 }
 
 interface Played {
@@ -27,6 +29,13 @@ export class InvalidResult extends Error {}
 
 /** The project whose `step` is a whole Raft. */
 const wholeRaft = 7
+
+/** Each step keeps a whole log and lists all messages in flight, so a replay can grow with the square of its length. */
+const maxReplayBytes = 50_000_000
+const bytesPerReference = 8
+
+const bytesOfStep = ({ after, sent }: StepRecord, inFlight: readonly Message[]): number =>
+  JSON.stringify([after?.log, sent]).length + inFlight.length * bytesPerReference
 
 /** Replays scenes on a Raft. It keeps the last replay, so that a common prefix is not recomputed. */
 export class SceneReplayer {
@@ -65,10 +74,12 @@ export class SceneReplayer {
   }
 
   play(servers: number, actions: readonly SceneAction[]): readonly StepRecord[] {
+    refuseTooManyActions(actions.length)
+
     // A Raft behind `--program` is judged by the history of its whole run, so undoing an action needs a new cluster.
     const goesBack = countSharedActions(actions, this.#actions) < this.#actions.length
     if (servers !== this.#servers || (goesBack && this.world(0).nodes.some(isProgramNode))) {
-      this.#worlds = [{ ...this.#tools.begin(this.#raft, servers), outages: noOutages }]
+      this.#worlds = [{ ...this.#tools.begin(this.#raft, servers), outages: noOutages, bytes: 0 }]
       this.#actions = []
     }
     this.#servers = servers
@@ -94,7 +105,14 @@ export class SceneReplayer {
 
     const outages = stepRecord.possible ? outagesAfter(before.outages, sceneAction) : before.outages
     const inFlight = world.inFlight.filter((message) => canArrive(message, outages))
-    this.#worlds.push({ ...world, inFlight, outages })
+
+    const bytes = before.bytes + bytesOfStep(stepRecord, inFlight)
+    if (bytes > maxReplayBytes) {
+      const excess = `its logs and messages take more than ${maxReplayBytes / 1_000_000} MB`
+      throw new Error(`this run is too large for the lab: by step ${this.replayed + 1}, ${excess}. Use a shorter run`)
+    }
+
+    this.#worlds.push({ ...world, inFlight, outages, bytes })
     this.#stepRecords.push(stepRecord)
   }
 

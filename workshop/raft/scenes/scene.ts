@@ -12,6 +12,7 @@ import type {
 } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { SceneAction } from "./scene-action.ts"
 import { formatActions, parseActions } from "./notation.ts"
+import { maxInputBytes, readLimitedText, TooLarge } from "../../lib/limited-text.ts"
 
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | Confirm | ConfirmResponse
@@ -95,6 +96,11 @@ export const newScene = (servers: number): Scene => ({
 /** The smallest and largest cluster sizes that the lab can show. */
 export const sizes = { min: 2, max: 7 } as const
 
+const expectedSize = `expected ${sizes.min} to ${sizes.max} servers, which is what the lab can show`
+export const serverCount = z
+  .int(expectedSize)
+  .check(z.minimum(sizes.min, expectedSize), z.maximum(sizes.max, expectedSize))
+
 /** Returns the label for a command in a log diagram. */
 export function commandName(command: unknown): string {
   if (typeof command === "string") return command
@@ -102,14 +108,18 @@ export function commandName(command: unknown): string {
   return typeof command === "object" && "type" in command ? "members" : JSON.stringify(command)
 }
 
+const stepNumber = z.string().check(z.regex(/^(0|[1-9]\d*)$/))
+
 /** The file format. Each note is keyed by the number of actions before it. */
 const schema = z.object({
   version: z.literal(2, "saved by another version of the lab: update the workshop and open it again"),
   title: z.string(),
-  servers: z.int().check(z.minimum(sizes.min), z.maximum(sizes.max)),
+  servers: serverCount,
   raft: z.string(),
   actions: z.string(),
-  notes: z.optional(z.record(z.string(), z.union([z.string(), note]))),
+  notes: z.optional(
+    z.record(stepNumber, z.union([z.string(), note]), "expected notes with a step's number as each key"),
+  ),
 })
 
 export function formatScene({ actions, notes, ...scene }: Scene): string {
@@ -135,6 +145,8 @@ function parseJson(text: string): unknown {
  * @throws Error identifying the invalid field
  */
 export function parseScene(text: string): Scene {
+  if (text.length > maxInputBytes) throw new TooLarge("the scene")
+
   const parsed = schema.safeParse(parseJson(text))
   if (!parsed.success) throw new Error(`invalid scene: ${z.prettifyError(parsed.error)}`)
 
@@ -150,8 +162,8 @@ export function parseScene(text: string): Scene {
 
 /** Encodes a scene for a URL fragment. A scene of 200 actions takes about 500 characters. */
 export async function toLink(scene: Scene): Promise<string> {
-  const bytes = new TextEncoder().encode(formatScene(scene))
-  return toBase64Url(await transform(bytes, new CompressionStream("deflate-raw")))
+  const compressed = new Blob([formatScene(scene)]).stream().pipeThrough(new CompressionStream("deflate-raw"))
+  return toBase64Url(new Uint8Array(await new Response(compressed).arrayBuffer()))
 }
 
 /** Encodes bytes as URL-safe Base64. It does not use `Buffer`, because this file also runs in the browser. */
@@ -172,18 +184,16 @@ function fromBase64Url(text: string): Uint8Array<ArrayBuffer> {
 export async function fromLink(link: string): Promise<Scene> {
   let text: string
   try {
-    const bytes = await transform(fromBase64Url(link), new DecompressionStream("deflate-raw"))
-    text = new TextDecoder().decode(bytes)
-  } catch {
-    throw new Error("this link is incomplete. Ask for a new link or for the scene file")
+    text = await readLimitedText(decompress(fromBase64Url(link)), "the scene in this link")
+  } catch (error) {
+    if (error instanceof TooLarge) throw error
+    throw new Error("this link is incomplete. Ask for a new link or for the scene file", { cause: error })
   }
   return parseScene(text)
 }
 
-async function transform(
-  bytes: Uint8Array<ArrayBuffer>,
-  stream: CompressionStream | DecompressionStream,
-): Promise<Uint8Array> {
-  const out = new Blob([bytes]).stream().pipeThrough(stream)
-  return new Uint8Array(await new Response(out).arrayBuffer())
+/** Uses a reader, because not every browser can iterate over a stream. */
+async function* decompress(bytes: Uint8Array<ArrayBuffer>): AsyncIterable<Uint8Array> {
+  const reader = new Blob([bytes]).stream().pipeThrough<Uint8Array>(new DecompressionStream("deflate-raw")).getReader()
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) yield chunk.value
 }

@@ -1,6 +1,6 @@
 /** The entry point of the lab's page. It draws the session, and passes the keys, the URL and every save to it. */
 import { render } from "preact"
-import { fromLink, newScene, programInScenes, raftForStudent, sizes } from "../../../raft/scenes/scene.ts"
+import { fromLink, newScene, programInScenes, raftForStudent, serverCount, sizes } from "../../../raft/scenes/scene.ts"
 import { clearPage, editor, messageOf, onSave, pageData } from "../../shared/page/common.ts"
 import { closePanel } from "../../shared/page/panel.tsx"
 import type { LabData } from "../lab-files.ts"
@@ -80,7 +80,7 @@ async function openCourseScene(name: string, step: string): Promise<void> {
 }
 
 async function openFreePlay(servers: number): Promise<void> {
-  if (!Number.isInteger(servers) || servers < sizes.min || servers > sizes.max) {
+  if (!serverCount.safeParse(servers).success) {
     throw new Error(`The lab can show ${sizes.min} to ${sizes.max} servers.`)
   }
 
