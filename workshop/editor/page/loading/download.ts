@@ -2,12 +2,10 @@
 import { SilenceAlarm } from "../../../test-runner/process/browser/silence-alarm.ts"
 import type { WorkerFile } from "../../build/editor-files.ts"
 import { data } from "../data.ts"
+import { WrongAnswer } from "../../download-problems.ts"
 
 /** A connection that has been lost often just stays silent. */
 const maxSilenceMs = 30_000
-
-/** The server has answered that it lacks a file. The site was probably replaced after this page had been opened. */
-export class MissingFile extends Error {}
 
 /**
  * @param onProgress  gets the number of bytes so far, counted after the server's compression has been undone
@@ -23,10 +21,9 @@ export async function download(name: WorkerFile, onProgress: (bytes: number) => 
       signal: request.signal,
       priority: "low",
     })
-    if (status === 404 || !body) throw new MissingFile(name)
 
     // An error page, or the login page of a wireless network.
-    if (status !== 200 || headers.get("content-type")?.includes("html")) throw new Error(`this is not ${name}`)
+    if (status !== 200 || !body || headers.get("content-type")?.includes("html")) throw new WrongAnswer(name, status)
 
     const reader = body.getReader()
     const chunks: BlobPart[] = []

@@ -4,6 +4,7 @@
  */
 import { data } from "../data.ts"
 import type { Loader } from "./loader.ts"
+import { WrongAnswer } from "../../download-problems.ts"
 
 /** The front page's URL. */
 export const siteRoot = new URL("../", location.href).href
@@ -87,7 +88,10 @@ export class Frames {
 
       // A browser reports no error for a frame. It loads an error page, whose document this page may not read.
       frame.onload = () => {
-        if (!frame.contentDocument) giveUp()
+        if (!frame.contentDocument) return giveUp()
+
+        const status = statusOf(frame)
+        if (status >= 400) reject(new WrongAnswer(path, status))
       }
     })
     this.element.append(frame)
@@ -102,6 +106,12 @@ export class Frames {
       throw error
     }
   }
+}
+
+/** The HTTP status of a frame's page, or 0 if the browser does not tell it. */
+function statusOf({ contentWindow }: HTMLIFrameElement): number {
+  const [entry] = contentWindow?.performance.getEntriesByType("navigation") ?? []
+  return entry && "responseStatus" in entry ? Number(entry.responseStatus) : 0
 }
 
 /** A hidden frame keeps its width, so that moving the splitter does not lay out all lessons again. */

@@ -2,11 +2,11 @@
  * Loads all parts of the editor, the most urgent first, and keeps them in memory. After that, nothing depends on the
  * network or on the browser's cache. ADR 22 says why this is not a service worker.
  */
-import { messageOf } from "../../../pages/shared/page/common.ts"
+import { describeProblem } from "../../download-problems.ts"
 import type { WorkerFile } from "../../build/editor-files.ts"
 import type { WorkerTools } from "../../protocol.ts"
 import { data } from "../data.ts"
-import { download, MissingFile } from "./download.ts"
+import { download } from "./download.ts"
 
 const retryDelayMs = 2_000
 
@@ -85,10 +85,4 @@ export class Loader {
 
     if (this.percent !== percent || problem !== undefined) this.#onChange()
   }
-}
-
-function describeProblem(error: unknown): string {
-  return error instanceof MissingFile
-    ? `The site has no ${messageOf(error)}, perhaps because it has just been updated. Reload this page.`
-    : "The download was interrupted. It will go on by itself when the connection is back."
 }

@@ -9,7 +9,7 @@ export function LoadingBar({ session: { loader } }: SessionProps) {
   return (
     <div id="loading" title={problem}>
       <progress max={100} value={percent} aria-label="Loading the editor" />
-      <small>{problem === undefined ? `Loading, ${percent} %` : `Loading was interrupted at ${percent} %`}</small>
+      <small>{problem === undefined ? `Loading, ${percent} %` : `Loading is stuck at ${percent} %`}</small>
     </div>
   )
 }
