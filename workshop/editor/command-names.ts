@@ -1,5 +1,5 @@
 /** Names the commands for a reader who has buttons instead of a terminal. */
-import type { Command } from "./commands.ts"
+import { defaults, parseCommand, type Command } from "./commands.ts"
 
 /** A name that can take the command's place in a sentence, such as "Tests 4d". */
 export function describeCommand(command: Command): string {
@@ -14,14 +14,14 @@ export function describeCommand(command: Command): string {
       return "Blame"
     case "search":
       return withSettings("Search", [
-        command.servers !== 3 && `${command.servers} servers`,
+        command.servers !== defaults.servers && `${command.servers} servers`,
         command.schedules !== undefined && `${command.schedules.toLocaleString("en-US")} schedules`,
-        command.seed !== 1 && `seed ${command.seed}`,
+        command.seed !== defaults.seed && `seed ${command.seed}`,
       ])
     case "simulate":
       return withSettings("Simulation", [
         command.faults !== undefined && `faults: ${command.faults}`,
-        command.seed !== 1 && `seed ${command.seed}`,
+        command.seed !== defaults.seed && `seed ${command.seed}`,
       ])
     case "example":
       return "Example"
@@ -32,6 +32,14 @@ export function describeCommand(command: Command): string {
     case "next":
       return "Next project"
   }
+}
+
+/** If a message ends by suggesting a command, this puts the command's name in its place. */
+export function withCommandName(message: string): string {
+  return message.replace(/npx workshop .*$/, (text) => {
+    const command = parseCommand(text)
+    return command ? describeCommand(command) : text
+  })
 }
 
 /** The label of a button that stands alone, such as "Run tests 4d". */

@@ -60,6 +60,9 @@ export function parseCommand(text: string): Command | undefined {
   return groupsForTerminal.test(argument ?? "") ? undefined : commandOf(name, argument, options)
 }
 
+/** What a search uses unless its options say otherwise. A simulation has the same seed. */
+export const defaults = { servers: 3, seed: 1 }
+
 const faultLevels = ["none", "some", "many", "nemesis"] as const
 
 function commandOf(
@@ -82,10 +85,15 @@ function commandOf(
     case "blame":
       return project === undefined ? undefined : { kind: name, project }
     case "search":
-      return { kind: name, servers: servers ?? 3, seed: seed ?? 1, schedules: numberFor("schedules") }
+      return {
+        kind: name,
+        servers: servers ?? defaults.servers,
+        seed: seed ?? defaults.seed,
+        schedules: numberFor("schedules"),
+      }
     case "simulate": {
       const faults = faultLevels.find((level) => level === options.get("faults"))
-      return { kind: name, seed: seed ?? 1, servers, seconds: numberFor("seconds"), faults }
+      return { kind: name, seed: seed ?? defaults.seed, servers, seconds: numberFor("seconds"), faults }
     }
     case "run":
       return argument !== undefined && examplePath.test(argument) ? { kind: "example", path: argument } : undefined

@@ -4,6 +4,7 @@ import { messageOf } from "../../pages/shared/page/common.ts"
 import type { EditorForFrames } from "../../pages/shared/page/editor-frame.ts"
 import type { Texts } from "../protocol.ts"
 import type { TaskRunner } from "./task-runner.ts"
+import { withCommandName } from "../command-names.ts"
 
 type LabSetup = EditorForFrames["lab"] & { readonly test: string | undefined }
 
@@ -38,7 +39,7 @@ export class FrameBackend {
     try {
       return { response: await this.#runner.run({ kind: "page", request, test: this.lab.test }) }
     } catch (error) {
-      return { error: messageOf(error) }
+      return { error: withCommandName(messageOf(error)) }
     }
   }
 

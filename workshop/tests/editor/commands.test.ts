@@ -4,6 +4,7 @@ import { parseDocument } from "../../pages/book/markdown.ts"
 import { editorPages } from "../../editor/build/course-files.ts"
 import { looksLikeCommand, parseCommand } from "../../editor/commands.ts"
 import { isEditable } from "../../editor/projects.ts"
+import { withCommandName } from "../../editor/command-names.ts"
 
 function commandsInLessons(): readonly string[] {
   const lessons = Object.entries(editorPages()).filter(([path]) => /\/(README|roll-call)\.md$/.test(path))
@@ -60,4 +61,9 @@ test("an archive can replace only files that the student writes", () => {
   ]
 
   expect([...writable, ...others].filter(isEditable)).toEqual(writable)
+})
+
+test("the lab's advice needs no terminal in the editor", () => {
+  expect(withCommandName("To see its result, run: npx workshop test 6f.4")).toBe("To see its result, run: Test 6f.4")
+  expect(withCommandName("To learn more, run npx workshop search")).toBe("To learn more, run Search")
 })
