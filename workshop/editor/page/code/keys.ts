@@ -7,6 +7,7 @@ import { gotoLine, openSearchPanel, searchKeymap } from "@codemirror/search"
 import { Prec, type Extension } from "@codemirror/state"
 import { EditorView, keymap, runScopeHandlers, type Command, type KeyBinding } from "@codemirror/view"
 import type { EditorSession } from "../editor-session.ts"
+import { moveLineDown } from "./move-line-down.ts"
 
 /**
  * After Escape, Tab moves the focus. CodeMirror does that by itself, but only if Escape had no selection to remove and
@@ -64,6 +65,7 @@ export function keys(session: EditorSession): Extension {
   const bindings: readonly KeyBinding[] = [
     ...completionKeymap.filter(({ key }) => key !== "Enter"),
     { key: "Enter", run: completeUnfinishedName },
+    { key: "Enter", run: moveLineDown },
     { key: "Tab", run: acceptCompletion },
     { key: "Tab", run: insertSpaces },
     indentWithTab,
