@@ -12,6 +12,11 @@ export function keepLinksInEditor(page: Document, session: EditorSession): void 
 
     const url = new URL(link.getAttribute("href") ?? "", link.baseURI).href
     const staysOnPage = pathOf(url) === pathOf(page.location.href) && !link.hasAttribute("target")
+    if (staysOnPage && session.state.pane !== "lesson") {
+      // A frame's steps in the history would outlast a reload, after which Back does nothing for each of them.
+      event.preventDefault()
+      page.location.replace(url)
+    }
     if (staysOnPage) return
 
     const isShown = url.startsWith(siteRoot) && showInEditor(url.slice(siteRoot.length), session)

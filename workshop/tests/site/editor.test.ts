@@ -162,6 +162,10 @@ browserTest("an interrupted download says how far it has got, and goes on by its
 
   await editor.page.locator("#tests", { hasText: /Loading the editor, [1-9]\d? %.*was interrupted/ }).waitFor()
 
+  await editor.page.locator(".cm-line").getByText("export", { exact: true }).first().click()
+  await editor.page.keyboard.press("F12")
+  await editor.page.getByText("TypeScript is still loading").waitFor()
+
   await visitor.unrouteAll()
   await editor.frame("The lesson").getByRole("button", { name: "Show the tests" }).waitFor()
   expect(await editor.verdict()).toContain("Project 4 is done")

@@ -1,7 +1,15 @@
 /** Gives CodeMirror what TypeScript knows: errors, descriptions of names, and their definitions. */
 import { linter, type Action } from "@codemirror/lint"
 import { StateEffect, type Extension, type Text } from "@codemirror/state"
-import { activateHover, closeHoverTooltips, EditorView, hasHoverTooltips, hoverTooltip, keymap } from "@codemirror/view"
+import {
+  activateHover,
+  closeHoverTooltips,
+  EditorView,
+  hasHoverTooltips,
+  hoverTooltip,
+  keymap,
+  type Tooltip,
+} from "@codemirror/view"
 import type { Description, ImportFix } from "../../protocol.ts"
 import type { EditorSession } from "../editor-session.ts"
 import { createCodeBlock } from "./colours.ts"
@@ -42,7 +50,9 @@ export function descriptions(path: string, session: EditorSession): Extension {
   }
 
   const hover = hoverTooltip(
-    async (_view, offset) => {
+    async (view, offset) => {
+      if (!session.types.isStarted) return sayNotLoaded(view, offset)
+
       const description = await session.types.ask("description", path, offset)
       if (!description) return null
 
@@ -53,7 +63,11 @@ export function descriptions(path: string, session: EditorSession): Extension {
   )
 
   const byKey = keymap.of([
-    { key: "F12", run: ({ state }) => goToDefinition(state.selection.main.head) },
+    {
+      key: "F12",
+      run: (view) =>
+        session.types.isStarted ? goToDefinition(view.state.selection.main.head) : describeAtCursor(view),
+    },
     { key: "Mod-k Mod-i", run: describeAtCursor },
     { key: "Escape", run: closeDescription },
   ])
@@ -66,6 +80,15 @@ export function descriptions(path: string, session: EditorSession): Extension {
   })
 
   return [hover, byKey, byMouse]
+}
+
+function sayNotLoaded({ state }: EditorView, offset: number): Tooltip | null {
+  const word = state.wordAt(offset)
+  if (!word) return null
+
+  const dom = Object.assign(document.createElement("div"), { className: "description" })
+  dom.appendChild(document.createElement("div")).append("TypeScript is still loading …")
+  return { pos: word.from, end: word.to, create: () => ({ dom }) }
 }
 
 function describeAtCursor(view: EditorView): boolean {

@@ -2,6 +2,7 @@
 import { changesCluster } from "../free-play/scheduler.ts"
 import { questionAt } from "../notes.ts"
 import { quizOf, revealedFindings, type LabState } from "./lab-state.ts"
+import { editor } from "../../shared/page/common.ts"
 
 export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches
 
@@ -15,15 +16,20 @@ export const maxStepsPerPlay = 400
 const durations = { first: 250, change: 650, routine: 700 }
 
 /** @param isFirst  whether the reader has only just pressed Play, and so has already seen this step */
-export function pauseAfterStep({ replay: { states }, at, speed }: LabState, isFirst: boolean): Promise<void> {
+export async function pauseAfterStep({ replay: { states }, at, speed }: LabState, isFirst: boolean): Promise<void> {
   const followers = Math.max(2, (states[0]?.nodes.length ?? 0) - 1)
 
   let duration = durations.routine / followers
   if (changesCluster(states, at)) duration = durations.change
   else if (isFirst) duration = durations.first
 
-  return new Promise((resolve) => setTimeout(resolve, duration / speed))
+  do {
+    await new Promise((resolve) => setTimeout(resolve, duration / speed))
+  } while (isBehindOtherPane())
 }
+
+/** The editor keeps the lab's frame while the lesson or the game is in front, and makes it inert. */
+const isBehindOtherPane = (): boolean => editor !== undefined && frameElement?.hasAttribute("inert") === true
 
 /** Whether playback stops at the current step, because there is something to read or to answer. */
 export function isStop(state: LabState): boolean {
