@@ -41,7 +41,7 @@ export const votes: LevelGroup = {
       flaw: "A candidate counts how often it hears “yes”, and not who said it.",
       goal: "two leaders",
       task: "*Win without a majority:* get a second leader in a term that already has one.",
-      victory: "A candidate that notes who has voted, as yours will in project 7, is not fooled by an echo.",
+      victory: "A candidate that notes who has voted, as project 7 requires, is not fooled by an echo.",
       introduction:
         "With five servers, a majority is three. A network can deliver a message twice, so a server that is asked again repeats its answer.",
       hints: [

@@ -37,7 +37,7 @@ export const oldLeaders: LevelGroup = {
       flaw: "A server votes for any log that is at least as long as its own, however old its entries are.",
       goal: "lost write",
       task: "*Let a stale log win:* elect a server that has enough entries, but lacks a saved one.",
-      victory: "Comparing the last terms before the lengths, as you will in project 7, makes the stale log lose.",
+      victory: "Comparing the last terms before the lengths, as project 7 requires, makes the stale log lose.",
       introduction:
         "A real server prefers the log whose last entry is from the later term. Also: a leader that you restart is a follower again, so you can elect it anew. It keeps its log, and only forgets which boxes were filled.",
       hints: [

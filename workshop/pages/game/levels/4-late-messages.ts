@@ -31,7 +31,7 @@ export const lateMessages: LevelGroup = {
       goal: "two leaders",
       task: "*Win one election twice,* if you can: get two leaders in the same term.",
       victory:
-        "The old vote is worthless to a candidate that ignores replies from earlier terms, as yours will in project 7.",
+        "The old vote is worthless to a candidate that ignores replies from earlier terms, as project 7 requires.",
       introduction: holdReply,
       hints: [
         "It can be broken. A server that has voted in term 1 is free to vote for another one in term 2.",
@@ -159,7 +159,7 @@ export const lateMessages: LevelGroup = {
       goal: "lost write",
       task: "*Undo a copy,* if you can: make a saved write vanish from a follower, and elect a leader without it.",
       victory:
-        "A follower that deletes only on a conflict, as yours will in project 4, keeps the write however late the post is.",
+        "A follower that deletes only on a conflict, as project 4 requires, keeps the write however late the post is.",
       introduction: holdRequest,
       hints: [
         "It can be broken. An older message from the same leader has fewer entries.",

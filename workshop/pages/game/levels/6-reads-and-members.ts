@@ -24,7 +24,7 @@ export const readsAndMembers: LevelGroup = {
       flaw: "A leader answers a read at once, without checking with the others that it still leads.",
       goal: "stale read",
       task: "*Give a client old data:* after it is told “saved”, get a read answered without that write.",
-      victory: "Had the leader asked a majority first, as yours will in project 11, it could not have answered.",
+      victory: "Had the leader asked a majority first, as project 11 requires, it could not have answered.",
       introduction:
         "A client can now read: the leader answers with the writes that are filled in its log. You decide whether it is cut off at that moment. The “no-op” entries hold no data, and matter only in the next level.",
       hints: [
