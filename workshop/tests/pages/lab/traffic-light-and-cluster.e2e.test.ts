@@ -70,6 +70,8 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
   await page.getByRole("button", { name: "Start the clients again" }).click()
   await page.getByText(/\d are checked so far/).waitFor()
 
+  const waiting = page.getByText("INCR x is waiting for a reply")
+  await page.route("**/api", (route) => waiting.waitFor().then(() => route.continue()), { times: 1 })
   await page.getByLabel("A command").fill("INCR x")
   await page.getByRole("button", { name: "Send", exact: true }).click()
   await page.getByText(/^INCR x 1 after/).waitFor()

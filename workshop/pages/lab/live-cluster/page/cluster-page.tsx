@@ -221,8 +221,12 @@ function CommandForm({ send }: SendProps) {
     const line = input.current?.value ?? ""
     input.current?.select()
 
-    const answer = await send({ command: "send", argument: line })
-    if (answer !== null) setExchanges((earlier) => [{ line, answer }, ...earlier].slice(0, maxExchanges))
+    // Without a majority, the reply comes only when the cluster has been healed.
+    const pending = { line, answer: "is waiting for a reply …" }
+    setExchanges((earlier) => [pending, ...earlier].slice(0, maxExchanges))
+
+    const answer = (await send({ command: "send", argument: line })) ?? "got no reply"
+    setExchanges((all) => all.map((exchange) => (exchange === pending ? { line, answer } : exchange)))
   }
 
   return (
