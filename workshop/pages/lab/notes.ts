@@ -2,8 +2,9 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { deliveredMessage, type ClusterState } from "../../raft/scenes/replay.ts"
 import type { RaftRequest } from "../../raft/scenes/replies.ts"
-import type { Note } from "../../raft/scenes/scene.ts"
+import type { Note, Scene } from "../../raft/scenes/scene.ts"
 import { isProgramMessage } from "./trace/step.ts"
+import { replicationScenes } from "../../raft/scenes/scene-menu.ts"
 
 export type Question =
   /** The reader predicts the reply to the request that the next step delivers. */
@@ -56,4 +57,14 @@ export function cutOffByNotes({ states, notes }: Quiz, at: number): readonly Ser
 
   const messages = states.slice(at + 1, nextNote.at + 1).flatMap(({ action }) => deliveredMessage(action) ?? [])
   return nextNote.away.filter((id) => !messages.some(({ from, to }) => id === from || id === to))
+}
+
+const replicationProject = 5
+
+/**
+ * The last project whose rules explain a scene's correct steps. The scenes about log replication need elections and
+ * commits to set up their logs, but their readers have yet to discover the rules for those.
+ */
+export function lastExplainedProject({ title }: Scene, courseScenes: Readonly<Record<string, Scene>>): number {
+  return replicationScenes.some((name) => courseScenes[name]?.title === title) ? replicationProject : Infinity
 }

@@ -13,6 +13,8 @@ import { SceneReplayer } from "../../../raft/scenes/replayer.ts"
 import { courseScenes } from "../../../raft/scenes/saved-scenes.ts"
 import type { Scene } from "../../../raft/scenes/scene.ts"
 import { firstDifference, notesBefore } from "../../../pages/lab/replay-difference.ts"
+import { lastExplainedProject } from "../../../pages/lab/notes.ts"
+import { explainStep } from "../../../pages/lab/trace/explanation.ts"
 
 const testing = await loadTesting(referenceSource)
 
@@ -118,4 +120,16 @@ test("the reference Raft keeps every note of the scenes that were written for it
 
   const texts = annotatedScenes.flatMap(({ scene }) => scene.notes.map(({ text }) => text)).join("\n")
   for (const { phrase } of claims) expect(texts).toMatch(phrase)
+})
+
+test.each([
+  ["repair", false],
+  ["what-is-proved", false],
+  ["figure-8", true],
+])("whether %s explains the commit rule or the election restriction: %s", (wanted, expected) => {
+  const { scene, annotated } = annotatedScenes.find(({ name }) => name === wanted) ?? expect.fail()
+  const lastProject = lastExplainedProject(scene, courseScenes())
+  const reasons = annotated.states.flatMap((_, at) => explainStep(annotated.states, at, lastProject).reasons)
+
+  expect(reasons.some(({ text }) => /counts only the copies|up to date/.test(text))).toBe(expected)
 })

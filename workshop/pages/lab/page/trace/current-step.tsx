@@ -18,14 +18,17 @@ import { toShown } from "../cluster/rows.ts"
 import type { LabProps } from "../lab-session.ts"
 import type { LabView } from "../lab-state.ts"
 import { Functions, QuotedRules, RuleLinks } from "./references.tsx"
+import { lastExplainedProject } from "../../notes.ts"
 
 export function CurrentStep(props: LabProps) {
-  const { at, replay, notes, findings, playback } = props.view
-  const explanation = explainStep(replay.states, at, replay.test?.project)
+  const { at, replay, notes, findings, playback, scene } = props.view
   const note = notes.find((candidate) => candidate.at === at)
   const mistake = findings.mistake?.at === at ? findings.mistake : null
   const violation = findings.violation?.at === at ? findings.violation : null
   const failure = at === replay.states.length - 1 ? replay.test?.failure : null
+
+  const lastProject = mistake ? Infinity : lastExplainedProject(scene, props.session.data.scenes)
+  const explanation = explainStep(replay.states, at, replay.test?.project ?? lastProject)
 
   return (
     <li class={(mistake ?? violation ?? failure) ? "current wrong" : "current"} aria-current="step">
