@@ -7,7 +7,7 @@ import { root } from "../../lib/root.ts"
 import { changedRafts, raftText, type ChangedRaft } from "../../raft/loader/changed-rafts.ts"
 import { bundleEntryText } from "../../raft/loader/loader.ts"
 import { courseScenes } from "../../raft/scenes/saved-scenes.ts"
-import { newScene, type Scene } from "../../raft/scenes/scene.ts"
+import { newScene, raftsOnSite, type Scene } from "../../raft/scenes/scene.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import type { SiteData } from "../shared/navigation.ts"
 import { pageFiles } from "../shared/page-files.ts"
@@ -80,10 +80,9 @@ export async function staticCrossingFiles(site: SiteData = {}): Promise<Files> {
 async function raftModules(): Promise<Files> {
   const testing = toExpression(await bundleEntryText(referenceSource, "fuzzer"))
   const checker = toExpression(await bundleEntryText(referenceSource, "rules"))
-  const changedIds = changedRafts().map(({ id }) => id)
 
   const files = new Map([["tools.js", await toModule(`export const [tools, checker] = [${testing}, ${checker}]`)]])
-  for (const id of ["reference", "reference-11", ...changedIds]) {
+  for (const id of raftsOnSite(changedRafts())) {
     const raft = toExpression(await raftText(id))
     files.set(`raft-${id}.js`, await toModule(`export * from "./tools.js"\nexport const raft = ${raft}`))
   }

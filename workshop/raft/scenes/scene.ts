@@ -66,6 +66,12 @@ export const referenceAndStudentNames = [
   ["reference-11", "mine-11"],
 ] as const
 
+/** The names of the Rafts for which the built site has a module. */
+export const raftsOnSite = (changed: readonly { readonly id: string }[]): readonly string[] => [
+  ...referenceAndStudentNames.map(([reference]) => reference),
+  ...changed.map(({ id }) => id),
+]
+
 /** The label of a changed Raft. */
 export const describeChange = ({
   description,

@@ -1,6 +1,6 @@
 /** Tests that the built website tells a visitor what it is, and leads them to the editor. */
 import type { Page, ViewportSize } from "playwright-core"
-import { expect } from "vitest"
+import { expect, test } from "vitest"
 import { siteWithVisitors } from "../editor/visitors.ts"
 import { browserTest, laptop, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs } from "../helpers/clone.ts"
@@ -29,16 +29,18 @@ browserTest.for([smallPhone, phone, laptop])(
   },
 )
 
-browserTest.for(["index.html", introduction])("%s has no command for what is one click away", async (path) => {
-  const page = await visit(path)
-  expect(await page.locator("main").textContent()).not.toMatch(/workshop (book|lab|play)|publish/)
+async function mainTextOf(path: string): Promise<string> {
+  const html = await (await fetch(site + path)).text()
+  const [main] = /<main.*<\/main>/s.exec(html) ?? expect.fail(`${path} has no main element`)
+  return main.replaceAll(/<[^>]*>/g, "")
+}
+
+test.for(["index.html", introduction])("%s has no command for what is one click away", async (path) => {
+  expect(await mainTextOf(path)).not.toMatch(/workshop (book|lab|play)|publish/)
 })
 
-browserTest("the introduction's last section offers the editor before the terminal", async () => {
-  const page = await visit(introduction)
-  expect(await page.locator("main").innerText()).toMatch(
-    /Where to go from here.*Write Raft in your browser.*npm start/s,
-  )
+test("the introduction's last section offers the editor before the terminal", async () => {
+  expect(await mainTextOf(introduction)).toMatch(/Where to go from here.*Write Raft in your browser.*npm start/s)
 })
 
 const pagesWithNavigation = [

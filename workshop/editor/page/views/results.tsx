@@ -29,7 +29,7 @@ export function Results({ session, children }: SessionProps & { readonly childre
           )}
           {session.commands.output && tab("output", "Output")}
         </div>
-        <div id="status" data-kind={session.tests.state.status.kind}>
+        <div id="status">
           {session.tests.isOutdated && <span class="out-of-date">Out of date</span>}
           <Status session={session} />
         </div>

@@ -1,6 +1,14 @@
 /** The entry point of the lab's page. It draws the session, and passes the keys, the URL and every save to it. */
 import { render } from "preact"
-import { fromLink, newScene, programInScenes, raftForStudent, serverCount, sizes } from "../../../raft/scenes/scene.ts"
+import {
+  fromLink,
+  newScene,
+  programInScenes,
+  raftForStudent,
+  raftsOnSite,
+  serverCount,
+  sizes,
+} from "../../../raft/scenes/scene.ts"
 import { clearPage, editor, messageOf, onSave, pageData } from "../../shared/page/common.ts"
 import { closePanel } from "../../shared/page/panel.tsx"
 import type { LabData } from "../lab-files.ts"
@@ -108,7 +116,7 @@ addEventListener("beforeunload", () => {
 const rerunOnSave = (): void => onSave(() => void session.rerun())
 
 if (editor) {
-  const rafts = data.isStaticSite ? ["reference", "reference-11", ...data.changed.map(({ id }) => id)] : []
+  const rafts = data.isStaticSite ? raftsOnSite(data.changed) : []
   editor.adoptPage(document, Promise.all(rafts.map(importRaft)))
   addEventListener("hashchange", rerunOnSave, { once: true })
 } else {
