@@ -25,6 +25,7 @@ test.each([
   "search --subject n1=mine,2=x",
   "simulate --faults earthquake=3",
   "simulate --faults nemesis --seconds 5",
+  "exhaust --servers 9",
   "hunt D",
   "lab --subject mien",
   "simulate --trace /no/such/folder/file --subject reference",

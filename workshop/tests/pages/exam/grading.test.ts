@@ -61,6 +61,11 @@ describe("an answer that breaks a Raft", () => {
     expect(grade(answer).remarks.at(-1)?.text).toContain(`Did you mean “${suggestion}”?`)
   })
 
+  test("an endless answer is not replayed, and a person is told", () => {
+    const reviewNotes = [expect.stringContaining("2000 moves")]
+    expect(grade("write to n1;".repeat(2000))).toMatchObject({ points: 0, reviewNotes })
+  })
+
   test("a win beyond the limit earns a part", () => {
     const gradeAfter = (waste: string) =>
       gradeBreak({ ...question, limit: 5 }, `${waste}; ${solution}; restart n1`, examRafts)
