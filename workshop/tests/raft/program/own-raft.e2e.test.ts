@@ -255,11 +255,7 @@ describe("the adapter is blamed, and the call named, if it", () => {
     ],
     ["replies in the wrong shape", /wrong shape.* at commit .*"start"/, inAdapter("decided + 1", "decided")],
     ["misspells a field", /Unrecognized key: "voted"/, inAdapter('"vote":', '"voted":')],
-    [
-      "begins with a huge snapshot",
-      /up to index 4294967295/,
-      inAdapter('"commit":', '"base": {"index": 2**32 - 1}, "commit":'),
-    ],
+    ["has a huge base", /index 4294967295/, inAdapter('"commit":', '"base": {"index": 2**32 - 1}, "commit":')],
     ["hides a first snapshot", /committed 1 entries, but shows 0/, inAdapter("decided + 1", "decided + 2")],
     [
       "appends later",
