@@ -206,7 +206,7 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
       await page.locator(".verdict.good").waitFor()
       expect(await page.locator("#controls").innerText()).not.toContain("New here?")
 
-      await page.getByRole("link", { name: "To the course" }).click()
+      await page.getByRole("link", { name: "Now build it" }).click()
       await page.waitForURL(addressOf("projects/04-the-log/"))
       expect(await look()).toEqual(inGame)
     },

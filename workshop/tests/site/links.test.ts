@@ -219,7 +219,7 @@ browserTest.for([phone, laptop])(
     for (const selector of ["#controls .next", ".suggested", "#controls .next"]) await game.locator(selector).click()
     await game.locator(".missing").waitFor()
 
-    expect(await game.getByRole("link", { name: "To the course" }).getAttribute("href")).toBe("../editor/")
+    expect(await game.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../editor/")
 
     await game.getByRole("link", { name: "Play level 2" }).click()
     await page.getByRole("heading", { name: "Level 2 of" }).waitFor()

@@ -1,4 +1,4 @@
-/** "To the course" leads from the game to a first step in the course. */
+/** "Now build it" leads from the game to a first step in the course. */
 import { editor, pageData } from "../../shared/page/common.ts"
 import { Panel } from "../../shared/page/panel.tsx"
 import type { GameData } from "../backend.ts"
@@ -13,7 +13,7 @@ interface ProjectProps {
 const pageOf = (project: number): string => `../projects/${projects[project - 1] ?? ""}/`
 
 /**
- * Tells a student who has not started any project to begin with project 1. It is shown above "To the course", which
+ * Tells a student who has not started any project to begin with project 1. It is shown above "Now build it", which
  * leads to a project in the middle of the course.
  */
 export function WhereToBegin({ project }: ProjectProps) {
@@ -28,7 +28,7 @@ export function WhereToBegin({ project }: ProjectProps) {
 }
 
 /**
- * Shows the "To the course" button. In a clone, it links to the project's page. On the static website, the visitor has
+ * Shows the "Now build it" button. In a clone, it links to the project's page. On the static website, the visitor has
  * no clone yet, so it leads to the editor or, on a class's site, opens instructions for getting a clone.
  */
 export function BuildIt({ project = 1 }: ProjectProps) {
@@ -38,13 +38,13 @@ export function BuildIt({ project = 1 }: ProjectProps) {
   if (!isStaticSite || hasEditor) {
     return (
       <a class="button" href={isStaticSite ? "../editor/" : page}>
-        To the course
+        Now build it
       </a>
     )
   }
 
   return (
-    <Panel name="To the course">
+    <Panel name="Now build it">
       <h2>Your first step</h2>
       <p>
         You need <a href="https://nodejs.org/">Node.js</a> 20.19 or later. Run these commands in your clone of the

@@ -89,7 +89,7 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
 
   await waitForText(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
 
-  await page.getByRole("button", { name: "To the course" }).tap()
+  await page.getByRole("button", { name: "Now build it" }).tap()
   await waitForText(page, /npm ci\s+npm start/)
 })
 
