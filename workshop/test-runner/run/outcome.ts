@@ -167,7 +167,7 @@ export function brokenRules(
   test: TestOutcome,
 ): readonly number[] {
   const { rules, failure } = test
-  if (failure?.kind === "missing") return []
+  if (failure?.kind === "missing" || failure?.kind === "load") return []
 
   if (failure?.kind === "type-mismatch") {
     // A wrong shape that fails the whole group is about no rule. If only some cases fail, it is about their rules.

@@ -1,6 +1,7 @@
 /** `workshop grade --no-course`: runs suites over a class, and prints a row for each student. It stores nothing. */
 import { findSubmissions } from "../../grade/collect/find-submissions.ts"
 import { formatAuthors } from "../../grade/collect/source.ts"
+import type { TestRecord } from "../../grade/facts/test-record.ts"
 import { gradeOne } from "../../grade/grade-one.ts"
 import { firstToFix } from "../../grade/out/causes.ts"
 import { describeUndecided, formatProjectHeading } from "../../grade/out/sentences.ts"
@@ -74,8 +75,15 @@ function cellsFor({ outcome, best, open }: ProjectScore): Cells {
   const first = firstToFix(required)
   if (isDone(best.verdict) || !first) return { kind: "pass", passed, note: "" }
 
-  const failure = `${first.id} ${first.title}${first.unwritten ? " (not written yet)" : ""}`
-  return { kind: "fail", passed, note: commonFailureOf(required) ?? failure }
+  return { kind: "fail", passed, note: commonFailureOf(required) ?? describeFailure(first) }
+}
+
+function describeFailure({ id, title, unwritten, blame, message }: TestRecord): string {
+  if (unwritten) return `${id} ${title} (not written yet)`
+  if (blame?.error === "cpu-timeout") return `${id} ${title} (timed out)`
+
+  // The title would mislead if the failure is about no rule, as when an export is missing.
+  return `${id} ${blame?.rules.length === 0 ? (message ?? title) : title}`
 }
 
 const icons = { ...icon, unknown: yellow("?") }

@@ -51,7 +51,9 @@ export function openUpload(upload: Upload): UploadContents {
         bytes = file.read()
       }
 
-      if (!isArchive(path) && !startsLikeArchive(bytes) && !isUnknownBinary(file.path, bytes)) {
+      if (!isArchive(path) && !startsLikeArchive(bytes)) {
+        if (isUnknownBinary(file.path, bytes)) throw new Error("it is not text in UTF-8, a zip file or a tar file")
+
         const resembles = file.size <= limits.bytesPerFile ? recognize(path, String(bytes)) : undefined
         files.push({ ...file, path, resembles })
         return

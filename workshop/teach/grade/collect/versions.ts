@@ -193,7 +193,7 @@ function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
     const place = isInSkeleton ? (recognize(path, String(bytes)) ?? path) : path
 
     if (bytes.includes(0)) gaps.push({ reason: `${path} is damaged, or is not text in UTF-8`, evidence: bytes })
-    else if (place !== path) gaps.push({ reason: describeMisplaced({ path, place, bytes }), evidence: bytes })
+    else if (place !== path) gaps.push({ reason: `the file taken for ${path} looks like ${place}`, evidence: bytes })
   }
 
   return gaps

@@ -67,7 +67,7 @@ export function aboutUnknownAuthors(gradebook: Gradebook): OpenQuestion {
     names.length > 0 ? ` Until then, there is no score for ${formatSome(names)}, whose work it could be.` : ""
 
   return {
-    text: `The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or copy these names to "aliases" or "ignored" in course.yaml.${effect}`,
+    text: `The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or in course.yaml, write a line NAME: STUDENT under "aliases", or - NAME under "ignored".${effect}`,
     cases: gradebook.unknownAuthors.map((author) => JSON.stringify(formatPerson(author))),
   }
 }

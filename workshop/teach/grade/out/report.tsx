@@ -205,7 +205,7 @@ function Scores({ gradebook: { projects, exams, rows, totalPoints } }: SectionPr
             </th>
             <td>
               <b>{cellOf(row.total.outcome)}</b>
-              {row.total.points !== totalPoints && <small>of {row.total.points}</small>}
+              {row.total.points > 0 && row.total.points !== totalPoints && <small>of {row.total.points}</small>}
             </td>
             {row.projects.map((score) => (
               <ProjectCell score={score} />

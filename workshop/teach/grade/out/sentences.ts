@@ -68,7 +68,8 @@ export function describeOutcome(score: ProjectScore, timeZone: string): string |
         return "There is no score yet, because the work in Moodle has not been collected."
       }
 
-      const reasons = open.length > 0 ? new Set(open.map(describeUndecided)) : ["some work has no known author"]
+      const reasons =
+        open.length > 0 ? new Set(open.map(describeUndecided)) : ["an upload has not been matched to a student yet"]
       return `There is no score yet, because ${[...reasons].join(", and ")}.`
     }
   }

@@ -122,3 +122,11 @@ test("a command in a failure comes with a note for those whose kit has no suites
   expect(feedbackFor({ ...wrong("the logs differ"), scenario })).toMatch(/--seed 3.*needs the suites/s)
   expect(feedbackFor(wrong("the logs differ"))).not.toContain("needs the suites")
 })
+
+test("files that do not load are not blamed on a rule", () => {
+  const failure: Failure = { kind: "load", summary: "your files do not load: boom" }
+  const feedback = feedbackOn(resultOf(4, { id: "4a.1", rule: 1, failure }))
+
+  expect(feedback).toContain("Fix first: your files do not load")
+  expect(feedback).not.toMatch(/rule 1/i)
+})

@@ -49,6 +49,7 @@ test("a project that needs a helper from an earlier one, which was not handed in
 
 test.each([
   [{ "index.ts": "" }, "is empty"],
+  [{ "index.ts": Buffer.from("export {}", "utf16le") }, "not text in UTF-8"],
   [{ "deep.zip": zip({ ["a/".repeat(200) + logFile]: "" }) }, "cannot be read"],
   [{ "index.ts": 'import {\n  a, // first\n} from "./helper.ts"' }, "helper.ts is needed"],
   [{ ".git/HEAD": "" }, "was not found"],
