@@ -9,7 +9,7 @@ export function describeCommand(command: Command): string {
     case "test":
       return describeTests(command)
     case "hint":
-      return "Hint"
+      return /^\d+$/.test(command.target) ? "Hint" : `Hint for ${command.target}`
     case "blame":
       return "Blame"
     case "search":

@@ -15,7 +15,8 @@ export type PrintingCommand =
       readonly on: CodeOwner
       readonly seed: number | null
     }
-  | { readonly kind: "hint" | "blame"; readonly project: number }
+  | { readonly kind: "hint"; readonly target: string }
+  | { readonly kind: "blame"; readonly project: number }
   | { readonly kind: "search"; readonly servers: number; readonly seed: number; readonly schedules: number | undefined }
   | ({ readonly kind: "simulate"; readonly seed: number } & SimulationRequest)
   | { readonly kind: "example"; readonly path: string }
@@ -82,6 +83,7 @@ function commandOf(
     case "start":
       return project === undefined ? undefined : { kind: "watch", project }
     case "hint":
+      return argument === undefined || project === undefined ? undefined : { kind: name, target: argument }
     case "blame":
       return project === undefined ? undefined : { kind: name, project }
     case "search":

@@ -62,7 +62,7 @@ function describePoint(stage: Stage, { kind, step, file = `${workingFolderOf(sta
     case "failed":
       return `Your last test run got as far as ${stepName}, in ${file}.`
     case "open":
-      return `Your next tests to pass are those of ${stepName}, in ${file}.`
+      return `The first tests without a recorded pass are those of ${stepName}, in ${file}.`
     case "nothing open":
       return `You stopped in ${file}.`
     case "untested":

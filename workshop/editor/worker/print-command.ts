@@ -59,7 +59,7 @@ async function run(command: PrintingCommand): Promise<Finding | null> {
     case "simulate":
       return await findBugs(command)
     case "hint":
-      print(await hint(String(command.project)))
+      print(await hint(command.target))
       return null
     case "blame":
       await blame(String(command.project))

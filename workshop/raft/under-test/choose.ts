@@ -182,8 +182,8 @@ async function loadChange(change: RaftChange): Promise<Pick<ChosenRaft, "raft" |
 
 function adviceFor({ raft: { id }, unsafe }: RaftChange): string {
   return unsafe === undefined
-    ? `This bug is not known to violate safety, which is all that a search checks. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a test: npx workshop test 8 --bug ${id}).`
-    : `This bug does violate safety, in a cluster of ${unsafe}. A good fuzzer finds it, given enough schedules.`
+    ? `This bug is not known to violate safety. It may only stop a cluster from making progress (npx workshop simulate --until-failure --bug ${id}) or be visible only in a single step (write a test: npx workshop test 8 --bug ${id}).`
+    : `This bug does violate safety, in a cluster of ${unsafe}. To find it, a fuzzer may need more schedules, and a model checker wider bounds.`
 }
 
 function parsePair(text: string): readonly [id: string, subject: string] {

@@ -124,7 +124,8 @@ function describeByProject(unwritten: readonly Fallback[]): string {
   const parts = projects.map((project) => {
     const inProject = unwritten.filter((item) => item.project === project)
     const names = [...new Set(inProject.map(({ name }) => name))]
-    const functions = names.length > maxNamed ? `${names.length} functions` : formatList(names)
+    const noun = inProject.every(({ isOptional }) => isOptional) ? "optional functions" : "functions"
+    const functions = names.length > maxNamed ? `${names.length} ${noun}` : formatList(names)
     return `${functions} in project ${project}`
   })
   return parts.join(", ")

@@ -53,7 +53,7 @@ function formatStatistics(statistics: Statistics, hash: string): string {
     ["steps", `${steps}; ${messages.sent} messages sent, ${messages.lost} lost`],
     ["leader found", elections.length === 0 ? "never" : `${count(elections.length, "time")}, after ${listed}`],
     ["unavailable", `${ms(unavailable)} without a leader`],
-    ["commits", `${commits}, ${messagesPerCommit === null ? "no" : messagesPerCommit.toFixed(1)} messages per commit`],
+    ["commits", messagesPerCommit === null ? "0" : `${commits}, ${messagesPerCommit.toFixed(1)} messages per commit`],
     ["clients", `${operations.answered} requests answered, ${operations.gaveUp} abandoned`],
     ["hash", hash],
   ]
