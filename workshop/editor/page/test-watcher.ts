@@ -15,7 +15,7 @@ import type { TypeChecker } from "./type-checker.ts"
 import type { Work } from "./work.ts"
 
 /** What has become of the code as it is now. Unless it is `tested`, the verdict is out of date. */
-export type CodeStatus =
+type CodeStatus =
   | { readonly kind: "tested" | "changed" }
   | { readonly kind: "running"; readonly decided: number; readonly total: number }
   | CodeError

@@ -11,7 +11,7 @@ export interface TextWithLine {
 }
 
 /** A fenced block. */
-export interface Fence {
+interface Fence {
   /** The line number of the opening ```. */
   readonly line: number
   /** The word after the ```, e.g. `console`. */

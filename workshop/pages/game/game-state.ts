@@ -16,7 +16,7 @@ import type {
 import type { FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import type { AnyMessage } from "../../raft/scenes/scene.ts"
 
-export type GameEffect = Effect | Extract<FullEffect, { readonly type: "readable" | "notReadable" | "declined" }>
+type GameEffect = Effect | Extract<FullEffect, { readonly type: "readable" | "notReadable" | "declined" }>
 
 /** What one step of a server returns: its new state and its effects. */
 export type StepResult = Stepped<RaftNode, GameEffect>
@@ -41,7 +41,7 @@ export interface SavedWrite {
   readonly byLeader: boolean
 }
 
-export interface ClientRead {
+interface ClientRead {
   readonly server: ServerId
   /** How many writes of `GameState.saved` were there when the read began. The answer must have them all. */
   readonly savedBefore: number

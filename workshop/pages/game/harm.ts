@@ -5,7 +5,7 @@ import { highlightMissingEntry, highlightTwoLeaders } from "../shared/board/high
 import type { Highlight } from "../shared/board/row.ts"
 import type { GameState, SavedWrite } from "./game-state.ts"
 
-export const goals = ["two leaders", "lost write", "disagreement", "stale read"] as const
+const goals = ["two leaders", "lost write", "disagreement", "stale read"] as const
 
 export type Goal = (typeof goals)[number]
 

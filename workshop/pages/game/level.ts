@@ -57,7 +57,7 @@ export interface TaughtRule {
 }
 
 /** A reason that a player can give for "it cannot be broken", and the game's reply to it. */
-export interface SafetyClaim {
+interface SafetyClaim {
   readonly reason: string
   readonly isRight: boolean
   readonly reply: string

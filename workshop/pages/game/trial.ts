@@ -12,7 +12,7 @@ import { newGameState, type GameRaft } from "./game-state.ts"
 import { narrate, type Narration } from "./narration.ts"
 
 /** The step at which the replayed Raft first avoids the flawed Raft's mistake. */
-export interface TurningPoint extends FlawDifference {
+interface TurningPoint extends FlawDifference {
   /** The move, counted from 0. */
   readonly at: number
   /** The guards, handlers and triggers that acted in the step. */

@@ -3,7 +3,7 @@ import { readSpec } from "../../course/spec.ts"
 import { fullStage, raftStages, testingStage, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 
-export interface QuotedRule {
+interface QuotedRule {
   /** The rule's whole text. Only the rules of projects 4 to 7 have it, since only those can be found to be broken. */
   readonly text: string | undefined
   /** The address of the rule in the book, relative to the front page. */

@@ -40,7 +40,7 @@ export interface TestRunFailure {
   readonly ran: string
 }
 
-export type TestStep = StepOfCode | StepOfTest
+type TestStep = StepOfCode | StepOfTest
 
 /** The test gives an event to `step`, or calls `lead` or `campaign`. */
 export interface StepOfCode {

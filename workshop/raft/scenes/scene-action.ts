@@ -34,7 +34,7 @@ export interface OutageAction {
 }
 
 /** The server receives a one-word command instead of the next of `x=1`, `x=2`, …, and `repeat` sends it again. */
-export interface NamedProposal {
+interface NamedProposal {
   readonly type: "proposeNamed"
   readonly server: ServerId
   readonly command: string

@@ -77,7 +77,7 @@ export function faultsOf(
  * Where a run's faults come from: chance, at one of the rates, or the reference nemesis. A run with the nemesis is a
  * hunt.
  */
-export type Faults = keyof typeof faultRates | "nemesis"
+type Faults = keyof typeof faultRates | "nemesis"
 
 /** The options `--faults`, `--servers` and `--seconds`. */
 export interface SimulationRequest {

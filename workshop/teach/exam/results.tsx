@@ -12,7 +12,7 @@ import { formatPerson, takeName, type Person } from "../people/person.ts"
 import type { Exam } from "./exam.ts"
 import type { AnsweredPaper } from "./match-answers.ts"
 
-export interface GradedQuestion extends QuestionResult {
+interface GradedQuestion extends QuestionResult {
   readonly question: ExamQuestion
   readonly number: number
 }

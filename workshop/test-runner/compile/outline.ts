@@ -19,7 +19,7 @@ export interface Outline {
   readonly declarations: ReadonlyMap<string, Declaration>
 }
 
-export interface Import {
+interface Import {
   readonly path: string
   /** `*` for the whole module. */
   readonly name: string

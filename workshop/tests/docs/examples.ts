@@ -4,7 +4,7 @@ import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { makeTempFolder } from "#host/temp-folders"
 import type { Document } from "../../pages/book/markdown.ts"
-import { escapeRegExp } from "../../lib/text/escape-regexp.ts"
+import { escapeRegExp } from "./escape-regexp.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
 

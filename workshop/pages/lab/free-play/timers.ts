@@ -9,7 +9,7 @@ import { serverStepAt } from "../trace/step.ts"
 import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 /** A leader's heartbeat timer, or any other server's election timer. */
-export interface Timer {
+interface Timer {
   readonly server: string
   readonly type: "heartbeat" | "timeout"
   readonly started: number

@@ -20,7 +20,7 @@ export interface Explanation {
   readonly changes: readonly FieldChange[]
 }
 
-export interface FieldChange {
+interface FieldChange {
   readonly name: string
   readonly was: string
   readonly value: string

@@ -16,7 +16,7 @@ import {
   type Upload,
 } from "./upload.ts"
 
-export interface InspectedFile extends SubmittedFile {
+interface InspectedFile extends SubmittedFile {
   /** The path of the skeleton's file that this seems to be a version of, judging by its text. */
   readonly resembles?: string | undefined
 }

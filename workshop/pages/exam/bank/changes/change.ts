@@ -5,7 +5,7 @@ import type { BankItem } from "../topics.ts"
 
 export const verdicts = ["unsafe", "slow", "harmless"] as const
 
-export type ChangeVerdict = (typeof verdicts)[number]
+type ChangeVerdict = (typeof verdicts)[number]
 
 /** A change to Raft, for the student to judge. */
 export interface RuleChange extends BankItem {
