@@ -33,7 +33,7 @@
  *     RequestVote, lastLog 3/2                  the candidate's log ends with entry 3 of term 2
  *     success 4                                 an AppendEntriesResponse with matchIndex 4; or `success false`
  *     voteGranted                               a RequestVoteResponse; or `voteGranted false`
- *     answered heartbeat                        a heartbeatTimeout, and the replies to heartbeats that hold entries back
+ *     answered heartbeat                        a heartbeatTimeout, and replies to heartbeats that hold entries back
  *     propose then again                        two events, whose effects are combined; `again` repeats the last one
  *
  * The third cell lists fields of the server, its reply, effects, and phrases from `claims.ts`. Anything not mentioned
