@@ -416,6 +416,10 @@ module Raft {
 
   // ---- For `quint run` ----
 
+  // Quint counts the runs that reach each of these situations.
+  observation secondLeader = size(elections) > 1
+  observation someCommit = size(committed) > 0
+
   action init = Init
 
   // The steps of Next that make progress. A run in which nothing goes wrong takes only these steps.
