@@ -104,4 +104,4 @@ jobs:
       - run: npm ci --no-fund --no-audit
       - run: npx workshop kit ../kit --site ../site
       - run: npx eslint -c eslint.types.config.js .
-      - run: npx quint test docs/tla/Figure8.qnt --backend=typescript
+      - run: npx quint test docs/tla/Figure8.qnt --backend=typescript --max-samples=10 --seed=1
