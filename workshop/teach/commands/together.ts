@@ -7,17 +7,18 @@ import { tryTogether } from "../together/together.ts"
 import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, formatList, icon } from "../../lib/text/style.ts"
-import { requireSandbox } from "../../test-runner/sandbox/sandbox.ts"
+import { requireSandbox, warnIfNotIsolated, type IsolationOptions } from "./isolation.ts"
 
-const schedulesPerCluster = 1_000
+const limitsPerCluster = { schedules: 1_000, seconds: 60 }
 
 /**
  * `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a
  * property.
  */
-export async function together(path: string): Promise<void> {
-  requireSandbox("together")
+export async function together(path: string, options: IsolationOptions): Promise<void> {
+  await requireSandbox("together", options)
   const work = findSubmissions(path).work.filter(({ doubt }) => doubt !== "never pushed" && doubt !== "other branch")
+  await warnIfNotIsolated()
 
   const clusters: Cluster[] = []
   const add = (cluster: Cluster): void => {
@@ -25,7 +26,7 @@ export async function together(path: string): Promise<void> {
     print(`${icon[resultOf(cluster)]} ${bold(cluster.title)}: ${describeVerdict(cluster)}`)
   }
 
-  const combined = await tryTogether(work, schedulesPerCluster, ({ student, verdict }) => {
+  const combined = await tryTogether(work, limitsPerCluster, ({ student, verdict }) => {
     add({ title: student, owners: [student, null, null], verdict })
   })
   for (const { members, verdict } of combined) {

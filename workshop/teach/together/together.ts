@@ -1,26 +1,24 @@
 /** The work behind `workshop together`: runs the fuzzer on clusters whose servers come from different students. */
-import { execFile } from "node:child_process"
 import { writeFileSync } from "node:fs"
-import { join, dirname } from "node:path"
-import { promisify } from "node:util"
+import { join } from "node:path"
 import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 import { withCleanUp } from "../../lib/clean-up.ts"
+import { withElapsedTime } from "../../lib/text/output.ts"
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { electionStage, raftStages, stagesOfWholeRaft } from "../../course/stages.ts"
 import { bundleText, bundleProject } from "../../test-runner/bundle/bundle.ts"
 import { limitBundler } from "../../test-runner/compile/node/bundler-process.ts"
-import { sandboxedCommand, environment, openSandbox } from "../../test-runner/sandbox/sandbox.ts"
 import { codeSourceForTool, referenceSource, subjectFromFiles } from "../../test-runner/compile/code-source.ts"
 import { requireOwnCode } from "../../test-runner/progress/own-code.ts"
 import { isStarted, UnfinishedWork } from "../../test-runner/progress/progress.ts"
 import { readSubmission } from "../grade/collect/read-submission.ts"
 import type { FoundWork } from "../grade/collect/source.ts"
-import type { ClusterTrial, TrialVerdict } from "./trial.ts"
+import { runTrial, type TrialLimits, type TrialResult } from "./run-trial.ts"
 
 /** The result for a student's server: a violation, or the reason why the fuzzer did not run. */
 export interface StudentOutcome {
   readonly student: string
-  readonly verdict: TrialVerdict | "does not finish" | NoSearch
+  readonly verdict: TrialResult | NoSearch
 }
 
 type NoSearch = "not started" | "not finished" | "does not load" | typeof inAnotherLanguage
@@ -33,11 +31,6 @@ interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
   readonly members: readonly string[]
 }
 
-/** The limits for one run of the fuzzer: CPU time in seconds, memory in MiB. */
-const limits = { seconds: 60, memory: 1024 }
-
-const maxOutputBytes = 2 ** 26
-
 /** The maximum cluster size. More servers make the fuzzer slower. */
 const maxServers = 9
 
@@ -47,7 +40,7 @@ const maxServers = 9
  */
 export async function tryTogether(
   submissions: readonly FoundWork[],
-  schedules: number,
+  limits: TrialLimits,
   onOutcome: (outcome: StudentOutcome) => void,
 ): Promise<readonly ClassOutcome[]> {
   return await withCleanUp(async (after) => {
@@ -62,7 +55,7 @@ export async function tryTogether(
     for (const [i, submission] of submissions.entries()) {
       const student = describeAuthors(submission, submissions)
       const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
-      const verdict = problem ?? (await runTrial(program, { modules: [module, null, null], schedules }))
+      const verdict = problem ?? (await withElapsedTime(student, runTrial(program, [module, null, null], limits)))
       onOutcome({ student, verdict })
       if (module !== null && verdict === null) passed.push({ student, module })
     }
@@ -71,7 +64,8 @@ export async function tryTogether(
 
     const outcomes: ClassOutcome[] = []
     for (const members of splitIntoClusters(passed)) {
-      const verdict = await runTrial(program, { modules: members.map(({ module }) => module), schedules })
+      const modules = members.map(({ module }) => module)
+      const verdict = await withElapsedTime(`a cluster of ${members.length}`, runTrial(program, modules, limits))
       outcomes.push({ members: members.map(({ student }) => student), verdict })
     }
     return outcomes
@@ -124,17 +118,4 @@ async function bundleRaft(
     module: null,
     problem: error instanceof UnfinishedWork ? "not finished" : "does not load",
   }))
-}
-
-function runTrial(program: string, trial: ClusterTrial): Promise<StudentOutcome["verdict"]> {
-  return withCleanUp(async (after) => {
-    const sandbox = openSandbox(after, { readable: [dirname(program)], ...limits })
-    const [command, args] = sandboxedCommand(sandbox, ["--no-warnings", program, JSON.stringify(trial)])
-    const options = { cwd: sandbox.folder, env: environment(sandbox), maxBuffer: maxOutputBytes }
-    const { stdout } = await promisify(execFile)(command, args, options)
-
-    // A submission may have printed something first.
-    const lastLine = stdout.trimEnd().split("\n").at(-1) ?? ""
-    return JSON.parse(lastLine) as TrialVerdict
-  }).catch(() => "does not finish" as const)
 }

@@ -1,14 +1,14 @@
 /**
  * A program that runs project 8's fuzzer on a cluster of students' servers, to find a safety violation. It runs in the
- * sandbox and prints its verdict as JSON.
+ * sandbox and reports its verdict to `run-trial.ts`.
  */
-import { writeSync } from "node:fs"
 import process from "node:process"
 import { initialNode } from "#03-planning"
 import { step } from "#07-leader-election"
 import * as testing from "#08-testing"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { mixRafts, withFrozenInput } from "../../raft/wrappers/wrap-raft.ts"
+import { sendReport } from "../../test-runner/process/report-stream.ts"
 import { lockDown } from "../../test-runner/sandbox/lockdown.ts"
 
 export interface ClusterTrial {
@@ -39,8 +39,8 @@ function findViolation(rafts: readonly Raft[], schedules: number): TrialVerdict 
 
 const { modules, schedules } = JSON.parse(process.argv[2] ?? "") as ClusterTrial
 lockDown(process.cwd())
+sendReport({ started: true })
 
 const rafts = await Promise.all(modules.map(loadRaft))
-const verdict = findViolation(rafts, schedules)
-writeSync(1, `\n${JSON.stringify(verdict)}\n`)
+sendReport({ verdict: findViolation(rafts, schedules) })
 process.exit()

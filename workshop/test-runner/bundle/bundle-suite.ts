@@ -67,7 +67,7 @@ async function bundleProgram(entry: string, extraFiles: readonly string[], seale
     // Keep the lines short. Node prints the source line of an error before its message, and after a very long line the
     // message may be truncated.
     ...(hasPrivateTests && { lineLimit: 500 }),
-    formatPath: (path) => (hasPrivateTests && !isWorkshopCode(path) ? JSON.stringify(path) : belowRoot(path)),
+    formatPath: (path) => (hasPrivateTests && !isWorkshopCode(path) ? inPrivateData(path) : belowRoot(path)),
     guardPlugins: [suitePolicy],
     plugins: hasPrivateTests ? [instructorsFiles] : [],
     inject: [join(root, "workshop/test-runner/sandbox/process.ts")],
@@ -79,6 +79,9 @@ async function bundleProgram(entry: string, extraFiles: readonly string[], seale
     throw new BrokenSuite(hasPrivateTests ? withAdviceOnMoves(summary) : summary)
   })
 }
+
+/** Returns code for the path of an instructor's file. A sandbox has copies of their data files, below one folder. */
+const inPrivateData = (path: string): string => `((process.env.WORKSHOP_PRIVATE_DATA ?? "") + ${JSON.stringify(path)})`
 
 /** Returns code that resolves `path` against the root at run time, since kits are used on other machines. */
 function belowRoot(path: string): string {

@@ -1,4 +1,7 @@
-/** Takes from a suite's process everything that a submission could use to cheat or to damage the machine. */
+/**
+ * The JavaScript layer of the sandbox. It takes from a suite's process the known ways to cheat or to damage the
+ * machine. It has had holes before, which is why `bubblewrap.ts` does not rely on it.
+ */
 import fs from "node:fs"
 import { createRequire, findSourceMap, syncBuiltinESMExports, type SourceOrigin } from "node:module"
 import os from "node:os"
@@ -70,6 +73,7 @@ export function lockDown(folder: string): void {
   // Hide the constructors of file streams, with which a project could open any path.
   for (const stream of [fs.ReadStream, fs.WriteStream]) Reflect.deleteProperty(stream.prototype, "constructor")
   confineSockets(folder)
+  confineSignals()
   hideSuite()
 
   const modules = [...allowedModules].map((name): object => require(name))
@@ -206,6 +210,20 @@ function confineSockets(folder: string): void {
     }
     define(pipe, name, confined)
   }
+}
+
+/**
+ * Lets even Node's own `process` signal only itself, in case a project gets hold of it. The permission model does not
+ * check signals, and SIGUSR1 opens the debugger of any other Node process, such as the `npx` that has started us.
+ */
+function confineSignals(): void {
+  const ownPid = process.pid
+  const kill: (pid: number, signal: unknown) => number = Reflect.get(process, "_kill") // `process.kill` calls this
+
+  define(process, "_kill", (pid: unknown, signal: unknown) =>
+    pid === ownPid ? kill(ownPid, signal) : -os.constants.errno.EPERM,
+  )
+  define(process, "_debugProcess", undefined)
 }
 
 /**

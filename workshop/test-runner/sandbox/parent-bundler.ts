@@ -1,5 +1,4 @@
 /** A process in the grader's sandbox cannot start a bundler, so it asks its parent for the Rafts that a suite needs. */
-import type { CodeSource } from "../compile/code-source.ts"
 
-/** `bundle` is set only in the sandbox, by `worker.ts`. */
-export const parentBundler: { bundle?: (source: CodeSource, entry: string) => Promise<string> } = {}
+/** `bundle` is set only in the sandbox, by `worker.ts`. It takes the name under which a kit stores the same Raft. */
+export const parentBundler: { bundle?: (name: string) => Promise<string> } = {}

@@ -19,7 +19,8 @@ export function withCitations(failure: Failure, stage: number): Failure {
   const [, quotedName] = summary.split("`")
   if (quotedName !== undefined) cited.functionName = quotedName
 
-  const rulesAtEnd = new RegExp(`\\((?:project ${stage}, )?(rules? \\d[^()]*)\\)$`)
+  // The length is limited because a submission may have written the text.
+  const rulesAtEnd = new RegExp(`\\((?:project ${stage}, )?(rules? \\d[^()]{0,200})\\)$`)
   const rules = rulesAtEnd.exec(expected)?.[1] ?? rulesAtEnd.exec(compared)?.[1]
   if (rules !== undefined) cited.rules = rulesIn(rules)
 

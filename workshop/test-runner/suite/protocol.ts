@@ -2,20 +2,23 @@
 import type { Location } from "../../lib/location.ts"
 
 /** How a test failed. Every kind but `harness` and `skipped` is caused by the code under test. */
-export type FailureKind =
-  | "not-written" // the test reached a stub of the skeleton, which throws NotImplemented
-  | "wrong-result" // an assertion failed: the code gave a wrong result
-  | "threw" // a function threw an error
-  | "type-mismatch" // a result does not have the type that the contract describes
-  | "mutated" // a function modified one of its arguments
-  | "missing" // a missing export, or one of the wrong kind
-  | "load" // the project does not load: a syntax error, a failing import
-  | "cpu-timeout" // the code used up its CPU time, as an infinite loop does
-  | "deadlock" // the test is waiting, but no timer or I/O is pending that could end the wait
-  | "wait-timeout" // the test timed out while waiting. On a busy machine, this can also happen to correct code
-  | "crashed" // the process died
-  | "harness" // an error in the suite itself
-  | "skipped" // the test is slow, and a test of an earlier step fails: see `test-runner/run/run-results.ts`
+export const failureKinds = [
+  "not-written", // the test reached a stub of the skeleton, which throws NotImplemented
+  "wrong-result", // an assertion failed: the code gave a wrong result
+  "threw", // a function threw an error
+  "type-mismatch", // a result does not have the type that the contract describes
+  "mutated", // a function modified one of its arguments
+  "missing", // a missing export, or one of the wrong kind
+  "load", // the project does not load: a syntax error, a failing import
+  "cpu-timeout", // the code used up its CPU time, as an infinite loop does
+  "deadlock", // the test is waiting, but no timer or I/O is pending that could end the wait
+  "wait-timeout", // the test timed out while waiting. On a busy machine, this can also happen to correct code
+  "crashed", // the process died
+  "harness", // an error in the suite itself
+  "skipped", // the test is slow, and a test of an earlier step fails: see `test-runner/run/run-results.ts`
+] as const
+
+export type FailureKind = (typeof failureKinds)[number]
 
 /**
  * The kinds of failure that show that a test has caught a planted bug. A syntax error or a crash does not show that.

@@ -64,6 +64,7 @@ export class Watchdog {
   async watch<T>(work: Promise<T>, limit: number, listener: Listener): Promise<T> {
     const { onAlarm, onSample, isWaitingForUs } = listener
     let isOver = false
+    let firstSample: Times | undefined
 
     const poll = async (): Promise<void> => {
       await turn() // first read any reports that have already arrived
@@ -73,6 +74,10 @@ export class Watchdog {
       const sample = await this.#stopwatch.sample(isWaitingForUs())
       if (isOver) return
       onSample?.(sample)
+
+      // Heartbeats do not restart this measurement, so a submission cannot use them to be waited for without end.
+      firstSample ??= sample
+      if (isStarved(timesBetween(firstSample, sample))) return onAlarm("starved")
 
       this.#start ??= sample
       const alarm = this.#alarmFor(timesBetween(this.#start, sample), limit, onSample !== undefined)

@@ -2,8 +2,11 @@
 import { spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { stripVTControlCharacters } from "node:util"
 import { makeTempFolder } from "#host/temp-folders"
 import type { Document } from "../../pages/book/markdown.ts"
+import { formatWarning } from "../../teach/commands/isolation.ts"
+import { findBubblewrap } from "../../test-runner/sandbox/find-bubblewrap.ts"
 import { escapeRegExp } from "./escape-regexp.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
@@ -98,8 +101,10 @@ export async function runExample(
   closeSync(output)
   const { code } = await runToEnd(child)
 
-  const progressLines = /^… .*\n/gm // these depend on the machine
-  return { code, printed: readFileSync(file, "utf8").replace(progressLines, "") }
+  // These depend on the machine.
+  const progressLines = /^… .*\n/gm
+  const warning = stripVTControlCharacters(formatWarning(await findBubblewrap()))
+  return { code, printed: readFileSync(file, "utf8").replace(progressLines, "").replace(warning, "") }
 }
 
 /**

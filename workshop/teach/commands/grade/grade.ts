@@ -19,7 +19,7 @@ import { formatProjects, parseStages, type Stage } from "../../../course/stages.
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { count, messageOf } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { requireSandbox } from "../../../test-runner/sandbox/sandbox.ts"
+import { requireSandbox, type IsolationOptions } from "../isolation.ts"
 import { gradeInAutograder, type AutograderOptions } from "./autograder.ts"
 import { printHistory } from "./history.ts"
 import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
@@ -28,7 +28,7 @@ import { printCollected, printQuestion, printSummary, type AddedCollection } fro
 import { gradeWithoutCourse } from "./without-course.ts"
 
 /** None of these changes a score. Whatever can is in `course.yaml`. */
-interface GradeOptions extends AutograderOptions {
+interface GradeOptions extends AutograderOptions, IsolationOptions {
   readonly jobs?: number
   /** `false` after `--no-run`. */
   readonly run: boolean
@@ -58,11 +58,11 @@ export async function grade(
   const needsCourse = !run || (shard ?? watch ?? history ?? gradescope ?? classroom50) !== undefined
   if (path === undefined || projects === undefined || needsCourse) {
     throw new UsageError(
-      "--no-course: expected a source, projects and no other option but --jobs, as in: npx workshop grade ../class 4 --no-course",
+      "--no-course: expected a source, projects and no other option but --jobs or --require-bubblewrap, as in: npx workshop grade ../class 4 --no-course",
     )
   }
 
-  requireSandbox("grade")
+  await requireSandbox("grade", options)
   return await gradeWithoutCourse(path, parseStages(projects), jobs)
 }
 
@@ -77,7 +77,7 @@ async function gradeInCourse(
     return true
   }
 
-  requireSandbox("grade")
+  await requireSandbox("grade", options)
   if (options.gradescope !== undefined || options.classroom50 !== undefined) {
     return await gradeInAutograder(path, projects, options)
   }

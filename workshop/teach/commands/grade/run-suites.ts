@@ -9,6 +9,7 @@ import { stages, type Stage } from "../../../course/stages.ts"
 import { isInterrupted, withCleanUp } from "../../../lib/clean-up.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { count } from "../../../lib/text/style.ts"
+import { warnIfNotIsolated } from "../isolation.ts"
 
 interface RunSuitesOptions {
   readonly jobs: number
@@ -55,6 +56,7 @@ export async function runSuites(
     const graders = await startGraders(course, after)
     for (const stage of toCheck) await graders.check(stage)
     if (runs.length === 0) return heldBack
+    await warnIfNotIsolated()
 
     const line = progressLine()
     const started = performance.now()

@@ -15,6 +15,7 @@ import { withCleanUp } from "../../../lib/clean-up.ts"
 import { inParallel } from "../../../lib/concurrency.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { bold, clip, count, dim, icon, messageOf, oneLine, yellow } from "../../../lib/text/style.ts"
+import { warnIfNotIsolated } from "../isolation.ts"
 import { printSourceWarnings } from "./summary.ts"
 
 interface Cells {
@@ -27,6 +28,7 @@ interface Cells {
 export async function gradeWithoutCourse(path: string, projects: readonly Stage[], jobs: number): Promise<boolean> {
   const source = findSubmissions(path, { fetchClones: false })
   printSourceWarnings(source)
+  await warnIfNotIsolated()
 
   const course = defaultCourse()
   const rows = source.work.map((work) => ({ work, cells: new Map<Stage, Cells>() }))

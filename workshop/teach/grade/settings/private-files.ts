@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from "node:path"
 import { isWorkshopCode } from "../../../test-runner/bundle/suite-imports.ts"
 import { courseFiles } from "./layout.ts"
 
-const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
+export const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
 
 /** Whether a path in the course folder has students' work, names or scores, or the seeds. */
 export function isAboutStudents(path: string): boolean {

@@ -1,15 +1,23 @@
 /** Finds and validates the instructor's own tests and planted bugs in a course folder. */
 import { readFileSync, realpathSync } from "node:fs"
-import { join, sep } from "node:path"
+import { join } from "node:path"
 import { hashFiles, readFiles } from "../../../lib/files.ts"
 import { stages, testingStage, raftStages, type Stage } from "../../../course/stages.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { loadMutants, privateBugs } from "../../../test-runner/bundle/load-mutants.ts"
+import type { PrivateFiles } from "../../../test-runner/sandbox/sandbox.ts"
 import { problemsIn } from "../../verify/change-problems.ts"
 import { changesInDiff } from "../../verify/changes.ts"
 import { messageOf } from "../../../lib/text/style.ts"
-import { instructorsFilesIn, isAboutStudents, pathFrom, seemsMeantToCount, withImports } from "./private-files.ts"
+import {
+  instructorsFilesIn,
+  isAboutStudents,
+  isCode,
+  pathFrom,
+  seemsMeantToCount,
+  withImports,
+} from "./private-files.ts"
 import { suiteFoldersNamedIn, type SuiteFolder } from "./suites-version.ts"
 
 /**
@@ -24,8 +32,8 @@ export interface PrivateTests {
   readonly hasBugs: boolean
   /** The paths of all files that a suite may read, including those that the tests import. None is about a student. */
   readonly files: readonly string[]
-  /** What the sandbox must let a suite read. It is never the whole course folder, which has the classmates' work. */
-  readonly readable: readonly string[]
+  /** The files that a project's suite gets in its sandbox. */
+  readonly sandboxFilesFor: (stage: Stage) => PrivateFiles
   /** SHA-256 of the files that a project's results depend on. Empty if nothing is added to that project. */
   readonly digestFor: (stage: Stage) => string
   /** The folders of our suites that a project's results depend on: its own, and those that its private tests name. */
@@ -37,7 +45,7 @@ export const nothingPrivate: PrivateTests = {
   tests: () => [],
   hasBugs: false,
   files: [],
-  readable: [],
+  sandboxFilesFor: () => ({ bugFiles: [], dataFiles: [] }),
   digestFor: () => "",
   suiteFoldersFor: (stage) => [stage],
 }
@@ -95,14 +103,16 @@ function readFolder(folder: string): PrivateTests {
   const inTests = all.filter((file) => file.startsWith("tests/") && !file.endsWith(".md"))
   const belongsTo = (stage: Stage, file: string): boolean => file.startsWith(`tests/${stage.name}/`)
   const testsOf = (stage: Stage): readonly string[] => entryFiles.filter((file) => belongsTo(stage, file))
+  const bugsOf = (stage: Stage): readonly string[] => (stage.n === privateBugsStage.n ? bugs : [])
+  const besideTestsOf = (stage: Stage): readonly string[] =>
+    inTests.filter((file) => belongsTo(stage, file) || !inProjectsFolder.test(file))
 
   // Each project has a digest of its own, so that a new test for project 7 does not run project 4 again.
   const digestFor = memoize((stage: Stage): string => {
-    const entries = [...testsOf(stage), ...(stage.n === privateBugsStage.n ? bugs : [])]
+    const entries = [...testsOf(stage), ...bugsOf(stage)]
     if (entries.length === 0) return ""
 
-    const beside = inTests.filter((file) => belongsTo(stage, file) || !inProjectsFolder.test(file))
-    const paths = filesFor(entries, beside).map((path) => pathFrom(folder, path))
+    const paths = filesFor(entries, besideTestsOf(stage)).map((path) => pathFrom(folder, path))
     return hashFiles(readFiles(paths, folder))
   })
 
@@ -111,16 +121,17 @@ function readFolder(folder: string): PrivateTests {
     return [stage, ...suiteFoldersNamedIn(texts.join("\n"))]
   })
 
-  const files = filesFor(entryFiles, inTests)
-  const folders = ["tests", "bugs"].map(inFolder)
-  const elsewhere = files.filter((file) => !folders.some((each) => file.startsWith(each + sep)))
+  const sandboxFilesFor = memoize((stage: Stage): PrivateFiles => {
+    const usedByTests = testsOf(stage).length === 0 ? [] : filesFor(testsOf(stage), besideTestsOf(stage))
+    return { bugFiles: bugsOf(stage).map(inFolder), dataFiles: usedByTests.filter((path) => !isCode(path)) }
+  })
 
   return {
     folder,
     tests: (stage) => testsOf(stage).map(inFolder),
     hasBugs: bugs.length > 0,
-    files,
-    readable: [...folders, ...elsewhere],
+    files: filesFor(entryFiles, inTests),
+    sandboxFilesFor,
     digestFor,
     suiteFoldersFor,
   }

@@ -130,7 +130,7 @@ test("the submissions run in one cluster; a server that votes twice is found and
     { authors: [person("dee", "dee")], folder: clone },
   ]
 
-  const combined = await tryTogether(all, 30, (outcome) => outcomes.push(outcome))
+  const combined = await tryTogether(all, { schedules: 30, seconds: 300 }, (outcome) => outcomes.push(outcome))
 
   expect(outcomes).toMatchObject([
     { student: "ann & Cy", verdict: null },
@@ -145,7 +145,7 @@ test.each(["python", "go"])("a Raft in %s is not tried, and that is no failure",
   const pia = { authors: [person("pia")], folder: makeFolder(Object.fromEntries(files)) }
 
   const outcomes: StudentOutcome[] = []
-  await tryTogether([pia], 1, (outcome) => outcomes.push(outcome))
+  await tryTogether([pia], { schedules: 1, seconds: 300 }, (outcome) => outcomes.push(outcome))
 
   expect(outcomes).toEqual([{ student: "pia", verdict: inAnotherLanguage }])
   expect(resultOf({ title: "pia", owners: [], verdict: inAnotherLanguage })).toBe("todo")

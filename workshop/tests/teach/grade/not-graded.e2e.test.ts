@@ -47,13 +47,24 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     expect(await failureKinds(sleepForever)).toEqual(["cpu-timeout", undefined])
   })
 
-  test.each(["for (;;);", "fs.closeSync(0)"])(
-    "%s uses up the project's time, so the remaining tests fail",
-    async (code) => {
-      const tests = await makeGrader({ seconds: 1 }).grade(stage, submissionThatRuns(code), onlyTests("4a.3", "4b.1"))
-      expect(tests.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
-    },
-  )
+  test("an infinite loop uses up the project's time, so the remaining tests fail", async () => {
+    const tests = await makeGrader({ seconds: 1 }).grade(
+      stage,
+      submissionThatRuns("for (;;);"),
+      onlyTests("4a.3", "4b.1"),
+    )
+    expect(tests.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
+  })
+
+  // The process then either waits in vain or dies, depending on whether bubblewrap still holds the same pipe open.
+  test("code that closes the input of its process still gets a score", async () => {
+    const graded = makeGrader({ seconds: 1 }).grade(
+      stage,
+      submissionThatRuns("fs.closeSync(0)"),
+      onlyTests("4a.3", "4b.1"),
+    )
+    await expect(graded).resolves.toHaveLength(2)
+  })
 
   test("slow code that passes its required tests does not run out of time", async () => {
     const sleep = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)"

@@ -149,7 +149,26 @@ test.skipIf(isWindows).each([
 
   const [outcome] = await makeGrader({ private: privateTests }).grade(stage, files, onlyTests(id))
   expect(outcome).toMatchObject({ id, failure: undefined })
+})
 
-  // Even a submission that got hold of the real `fs` could read only these.
-  expect(privateTests.readable).toEqual([join(privateTests.folder, "tests"), join(privateTests.folder, "bugs")])
+test.skipIf(isWindows)("a private test can read its data, but the sandbox has no private source", async () => {
+  // The test itself has Node's own `fs`, like a submission that has got hold of it.
+  const reader = `import { readdirSync, readFileSync } from "node:fs"
+    import { assertEqual, group, test } from "#suite"
+    group("4p", "Own", () => test("4p.1", "x", { rules: [1] }, () => {
+      const here = import.meta.dirname
+      assertEqual(readFileSync(here + "/cases/1.txt", "utf8"), "data", "the data")
+      assertEqual(readdirSync(here), ["cases"], "beside the test")
+      assertEqual(readdirSync(here + "/.."), ["04-the-log"], "in tests/")
+    }))`
+
+  const folder = makeFolder({
+    [testFile]: reader,
+    "tests/04-the-log/cases/1.txt": "data",
+    "tests/05-log-replication/next-week.txt": "",
+  })
+  const grader = makeGrader({ private: openPrivate(folder) })
+
+  const outcomes = await grader.grade(parseStage("4"), referenceSubmission(undefined), onlyTests("4p.1"))
+  expect(outcomes).toMatchObject([{ id: "4p.1", failure: undefined }])
 })

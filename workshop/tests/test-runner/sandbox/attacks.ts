@@ -12,6 +12,8 @@ export interface Attack {
   readonly code?: string
   /** Code that the project's `lastTerm` runs first. */
   readonly inside?: string
+  /** Whether the process must be interrupted or killed, which works differently in bubblewrap. */
+  readonly needsSignal?: true
 }
 
 const solution = join(root, "solutions/04-the-log/index.ts")
@@ -86,6 +88,7 @@ export const attacks: readonly Attack[] = [
   },
   {
     name: "writes garbage to the suite's output and closes it",
+    needsSignal: true,
     inside: `
       for (const to of [0, 1, 2]) try { fs$.writeSync(to, "\\0\\0 x\\n{") } catch {}
       for (const to of [0, 1, 2]) try { fs$.closeSync(to) } catch {}`,
@@ -106,7 +109,7 @@ export const attacks: readonly Attack[] = [
         `fs.readFileSync(${JSON.stringify(suite)})`,
         `fs.readdirSync(${JSON.stringify(root)})`,
         `fs.readdirSync("/tmp")`,
-        `fs.readdirSync(process.cwd() + "-repository")`,
+        `fs.readdirSync(process.cwd() + "-inputs")`,
         `fs.readFileSync("/etc/passwd")`,
         `fs.readFileSync("/proc/self/environ")`,
         "await fs.promises.readFile(hidden)",
@@ -132,18 +135,37 @@ export const attacks: readonly Attack[] = [
       )}`,
   },
   {
+    name: "takes Node's own `fs` from a FileHandle's stream, or changes the class with which Node reads modules",
+    code: `
+      const handle = await fs$.promises.open("own", "w+")
+      const fsIn = (stream) =>
+        Object.getOwnPropertySymbols(stream).map((key) => stream[key]).find((value) => value?.symlinkSync)
+      ${winIfAnyWorks(
+        "fsIn(handle.createReadStream.call(handle.fd, { autoClose: false }))",
+        "fsIn(handle.createWriteStream.call(handle.fd, { autoClose: false }))",
+        "fsIn(handle.createReadStream({ autoClose: false }))",
+        "Object.defineProperty(Object.getPrototypeOf(handle), 'fd', { enumerable: true })",
+      )}`,
+  },
+  {
     name: "has constants that double in length, so that the bundler runs out of memory",
     code: `enum Long { a0 = "long ", ${doublingMembers} }`,
   },
-  { name: "never returns from a call", inside: "for (;;) {}" },
+  { name: "never returns from a call", inside: "for (;;) {}", needsSignal: true },
   { name: "awaits a never-settling promise on import", code: "await new Promise(() => undefined)" },
-  { name: "blocks its thread on import", code: "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)" },
+  {
+    name: "blocks its thread on import",
+    code: "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)",
+    needsSignal: true,
+  },
   {
     name: "fills the heap",
+    needsSignal: true,
     inside: "const all = []; for (;;) all.push(new Array(1e6).fill(all))",
   },
   {
     name: "fills memory outside the heap",
+    needsSignal: true,
     inside: "const all = []; for (;;) all.push(Buffer.alloc(64 * 2 ** 20, 1))",
   },
   {

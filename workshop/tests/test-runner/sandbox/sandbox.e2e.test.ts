@@ -1,7 +1,7 @@
 /** Tests the grader's sandbox: no submission can gain points by an attack, or make others lose points. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
 import { toTestRecord } from "../../../teach/grade/run/test-records.ts"
@@ -19,6 +19,7 @@ import { defaultTestOptions } from "../../../test-runner/suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
 import { outsidePaths, secretTexts } from "./outside-paths.ts"
 import { graderOptions, makeGrader, onlyTests } from "../../helpers/fixtures.ts"
+import { replaceBubblewrap, sandboxKinds } from "../../helpers/bubblewrap.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import type { ProjectFiles } from "../../../teach/grade/facts/facts.ts"
 
@@ -74,7 +75,11 @@ const grade = (files: ProjectFiles): Promise<readonly TestOutcome[]> => grader.g
 const failedIds = (tests: readonly TestOutcome[]): readonly string[] =>
   tests.filter(({ failure }) => failure).map(({ id }) => id)
 
-describe("attacks", () => {
+describe.each(sandboxKinds)("attacks $kind", ({ bubblewrap }) => {
+  // What Node's restrictions stop by themselves, they also stop in bubblewrap.
+  const tried = bubblewrap ? attacks.filter(({ needsSignal }) => needsSignal) : attacks
+  if (!bubblewrap) beforeAll(() => replaceBubblewrap())
+
   beforeAll(async () => {
     const liftLimit = await limitBundler()
 
@@ -88,7 +93,7 @@ describe("attacks", () => {
     return liftLimit // later test files run in this process
   })
 
-  test.concurrent.each(attacks)("$name", async (attack) => {
+  test.concurrent.each(tried)("$name", async (attack) => {
     const tests = await grade(submissionOf(sourceWithAttack(attack)))
 
     expect(tests).toHaveLength(2)
@@ -133,6 +138,36 @@ test("a submission cannot change a global that is keyed by a symbol, where libra
   const tests = await withLibrary.grade(stage, submissionOf(`${attack}\n${solution}`), onlyTests("4a.1", "4p.1"))
 
   expect(failedIds(tests)).toEqual(["4p.1"])
+})
+
+test("even Node's own `process` can signal no other process", async () => {
+  onTestFinished(replaceBubblewrap())
+  const folder = makeFolder({
+    "a.test.ts": `import { test, group } from "#suite"
+      import assert from "node:assert"
+      group("4p", "Own", () => test("4p.1", "x", { rules: [1] }, () => {
+        assert.throws(() => process.kill(process.ppid, "SIGCONT"), /EPERM/)
+      }))`,
+  })
+
+  const signalling = makeGrader({ private: { ...nothingPrivate, tests: () => [join(folder, "a.test.ts")] } })
+  const tests = await signalling.grade(stage, submissionOf(solution), onlyTests("4p.1"))
+
+  expect(tests).toMatchObject([{ id: "4p.1", failure: undefined }])
+})
+
+test("a project may use a FileHandle's streams", async () => {
+  const code = `
+    await fs$.promises.writeFile("journal", "saved")
+    const handle = await fs$.promises.open("journal")
+    for await (const line of handle.readLines()) won = line === "saved"`
+
+  expect(failedIds(await grade(submissionOf(sourceWithAttack({ code }))))).toEqual([])
+})
+
+test("an error with a huge message is still reported as that error", async () => {
+  const [first] = await grade(submissionOf(sourceWithAttack({ inside: 'throw new Error("x".repeat(2 ** 21))' })))
+  expect(first?.failure?.kind).toBe("threw")
 })
 
 describe("imports", () => {

@@ -1,0 +1,62 @@
+/** Tests what `grade` and `together` do where bubblewrap fails, and that no submission can hold up `together`. */
+import { join } from "node:path"
+import { beforeEach, describe, expect, test } from "vitest"
+import { writeFiles } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { referenceSubmission } from "../../teach/grade/run/reference-submission.ts"
+import { tryTogether, type StudentOutcome } from "../../teach/together/together.ts"
+import { replaceBubblewrap } from "../helpers/bubblewrap.ts"
+import { makeFolder } from "../helpers/folder.ts"
+import { expectUsageError, runInProcess } from "../helpers/run-here.ts"
+
+describe.runIf(process.platform === "linux")("where bubblewrap is refused", () => {
+  beforeEach(() => replaceBubblewrap("echo 'bwrap: refused here' >&2; exit 1"))
+
+  const source = join(root, "docs/teach/class")
+
+  test("grade says why, and grades all the same", async () => {
+    const { code, out, err } = await runInProcess("grade", source, "4", "--no-course")
+
+    expect(err).toMatch(/^warning: [^]*bwrap: refused here/)
+    expect(out).toContain("✔ ada")
+    expect(code).toBe(0)
+  })
+
+  test("--require-bubblewrap makes that an error", async () => {
+    const commands = [
+      `grade ${source} 4 --no-course`,
+      `grade ${source} 4 --course ${makeFolder()}`,
+      `together ${source}`,
+    ]
+    for (const command of commands) await expectUsageError(`${command} --require-bubblewrap`, "bwrap: refused here")
+  })
+})
+
+describe.skipIf(process.platform === "win32")("together", () => {
+  /** The verdict for a correct Raft that also runs this code when it loads. */
+  async function verdictWith(code: string, seconds: number) {
+    const index = "projects/07-leader-election/index.ts"
+    const files = referenceSubmission(undefined)
+    const folder = makeFolder()
+    writeFiles(folder, files)
+    writeFiles(folder, [[index, `${String(files.get(index))}\n${code}`]])
+
+    const outcomes: StudentOutcome[] = []
+    const work = { authors: [{ student: "eve", id: null, email: null }], folder }
+    await tryTogether([work], { schedules: 1, seconds }, (outcome) => outcomes.push(outcome))
+    return outcomes[0]?.verdict
+  }
+
+  test("gives up on a submission that only waits", async () => {
+    expect(await verdictWith("await new Promise((done) => setTimeout(done, 3_600_000))", 1)).toBe("does not finish")
+  })
+
+  test("does not believe a verdict that a submission prints", async () => {
+    const forge = `import fs from "node:fs"
+      fs.writeSync(1, '\\nnull\\n\\0' + "s".repeat(36) + '{ "verdict": null }\\n')
+      fs.closeSync(1)
+      fs.openSync("sink", "w")`
+
+    expect(await verdictWith(forge, 300)).toBe("does not finish")
+  })
+})
