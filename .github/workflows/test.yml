@@ -41,6 +41,12 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci --no-fund --no-audit
+      # Ubuntu 24.04 refuses bubblewrap its namespaces, unless this restriction is lifted.
+      - if: matrix.run == 'npm run test:e2e'
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y bubblewrap
+          sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ matrix.run }}
 
   # Untested: this job has never run on GitHub; its commands have only been tried under Wine and on Linux. So a failure

@@ -30,9 +30,14 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
+      # Ubuntu 24.04 refuses bubblewrap its namespaces, unless this restriction is lifted.
+      - run: |
+          sudo apt-get update
+          sudo apt-get install -y bubblewrap
+          sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci --no-audit --no-fund
         working-directory: workshop
-      - run: npx workshop grade --course ../course --shard "$SHARD"
+      - run: npx workshop grade --course ../course --shard "$SHARD" --require-bubblewrap
         working-directory: workshop
         timeout-minutes: 240
         env:
