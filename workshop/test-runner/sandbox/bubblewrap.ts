@@ -35,7 +35,7 @@ export interface Link {
  * is left out, because people keep their own files in `/usr/src` and `/usr/local`.
  */
 const systemFolders = ["/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/share"]
-const systemFiles = ["/etc/ld.so.cache", "/etc/hosts", "/etc/localtime"]
+const systemFiles = ["/bin/sh", "/etc/ld.so.cache", "/etc/hosts", "/etc/localtime"]
 
 const diagnosticReport = z.object({ sharedObjects: z.array(z.string()) })
 
@@ -48,6 +48,15 @@ const filesOfNode = memoize((): readonly string[] => {
   return [process.execPath, ...libraries].filter((path) => !isInSystem(path))
 })
 
+/** The file descriptor from which bubblewrap reads the filter of `seccomp.ts`. */
+export const seccompDescriptor = 3
+
+/**
+ * The sandbox's first process, which waits for the command. bubblewrap has one of its own, but /proc/1/exe would then
+ * lead to the `bwrap` outside, which a submission could change if it belongs to the instructor.
+ */
+const initProcess = ["--as-pid-1", "--", "/bin/sh", "-c", '"$@"; exit', "sh"]
+
 /**
  * Returns the words to put in front of a command, so that it runs in bubblewrap. The caller must start it in a new
  * session, which keeps it from the terminal. bubblewrap's own `--new-session` would do that too, but would take the
@@ -56,8 +65,8 @@ const filesOfNode = memoize((): readonly string[] => {
 export function bubblewrapCommand({ path, hasLimits }: Bubblewrap, mounts: Mounts): readonly string[] {
   const { folder, folderMiB, readable, links } = mounts
 
-  const namespaces = ["--unshare-all", "--die-with-parent", "--cap-drop", "ALL"]
-  if (hasLimits) namespaces.push("--unshare-user", "--disable-userns")
+  const restrictions = ["--unshare-all", "--die-with-parent", "--cap-drop", "ALL", "--seccomp", `${seccompDescriptor}`]
+  if (hasLimits) restrictions.push("--unshare-user", "--disable-userns")
 
   const system = [...systemFolders, ...systemFiles].flatMap((each) => ["--ro-bind-try", each, each])
   const inPlace = [...filesOfNode(undefined), ...readable].flatMap((each) => ["--ro-bind", each, each])
@@ -70,5 +79,5 @@ export function bubblewrapCommand({ path, hasLimits }: Bubblewrap, mounts: Mount
   const readOnlyProc = ["--proc", "/proc", "--remount-ro", "/proc"]
 
   const files = [...system, ...inPlace, ...linked, ...workingFolder, ...readOnlyProc]
-  return [path, ...namespaces, ...files, "--remount-ro", "/", "--"]
+  return [path, ...restrictions, ...files, "--remount-ro", "/", ...initProcess]
 }

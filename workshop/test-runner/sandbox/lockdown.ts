@@ -7,8 +7,10 @@ import { createRequire, findSourceMap, syncBuiltinESMExports, type SourceOrigin 
 import os from "node:os"
 import { dirname, join, resolve } from "node:path"
 import process from "node:process"
+import { fileURLToPath } from "node:url"
 import util from "node:util"
 import { runInNewContext } from "node:vm"
+import { memoize } from "../../lib/memoize.ts"
 import { stateFolder } from "../../lib/root.ts"
 import type { RunSettings } from "../suite/protocol.ts"
 import { clocks, resetSharedState } from "../suite/load-project.ts"
@@ -74,6 +76,7 @@ export function lockDown(folder: string): void {
   for (const stream of [fs.ReadStream, fs.WriteStream]) Reflect.deleteProperty(stream.prototype, "constructor")
   confineSockets(folder)
   confineSignals()
+  readModulesOnce()
   hideSuite()
 
   const modules = [...allowedModules].map((name): object => require(name))
@@ -224,6 +227,22 @@ function confineSignals(): void {
     pid === ownPid ? kill(ownPid, signal) : -os.constants.errno.EPERM,
   )
   define(process, "_debugProcess", undefined)
+}
+
+/**
+ * Each test gets a new copy of the project, and older versions of Node read its file again with `fs.promises.readFile`.
+ * The previous copy runs between the steps of that read, and could slip in a text that imports any module. So the file
+ * is read once, in one step. Only the loader passes a URL, since a project's paths must be strings.
+ */
+function readModulesOnce(): void {
+  const { readFile } = fs.promises
+  const textOf = memoize((path: string) => fs.readFileSync(path, "utf8"))
+
+  Reflect.set(fs.promises, "readFile", async (...args: Parameters<typeof readFile>) => {
+    const [path] = args
+    const isModule = path instanceof URL && path.pathname.endsWith(".mjs")
+    return isModule ? textOf(fileURLToPath(path)) : await readFile(...args)
+  })
 }
 
 /**

@@ -48,7 +48,12 @@ export class SandboxFiles {
     this.links.forEach(bubblewrap ? makeMountPoint : makeSymbolicLink)
 
     for (const file of suite?.bugFiles ?? []) copy(file, join(this.#bugs, basename(file)))
-    for (const file of suite?.dataFiles ?? []) copy(file, join(this.#data, realpathSync(dirname(file)), basename(file)))
+
+    // A test's own folder is a real path, but from there it may reach its data through a symbolic link.
+    for (const file of suite?.dataFiles ?? []) {
+      const folders = new Set([dirname(file), realpathSync(dirname(file))])
+      for (const folder of folders) copy(file, join(this.#data, folder, basename(file)))
+    }
   }
 
   /** The process's environment variables. None of ours are inherited. */

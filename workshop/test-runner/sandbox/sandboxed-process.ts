@@ -1,11 +1,14 @@
 /** Starts Node in a sandbox, signals it, and cleans up after it. */
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process"
 import { constants } from "node:os"
+import { Writable } from "node:stream"
 import { hasCode } from "../../lib/files.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { bubblewrapCommand } from "./bubblewrap.ts"
+import { bubblewrapCommand, seccompDescriptor } from "./bubblewrap.ts"
+import { inheritableDescriptors } from "./inheritable-descriptors.ts"
 import { SandboxFiles } from "./sandbox-files.ts"
 import { withoutEval, type Sandbox } from "./sandbox.ts"
+import { seccompFilter } from "./seccomp.ts"
 
 interface NodeArguments {
   /** Node's own options. */
@@ -33,8 +36,12 @@ export class SandboxedProcess {
     const node = [process.execPath, ...restrictingFlags(sandbox, files), ...flags, files.program, ...args]
 
     // `detached` makes a new session, which has its own process group and no terminal.
-    const options = { detached: true, env: files.environment, cwd: folder }
+    const options = { detached: true, env: files.environment, cwd: folder, stdio: descriptorsFor(sandbox) }
     this.child = spawn("/bin/sh", ["-c", launchScript(sandbox), "sh", ...isolation, ...node], options)
+
+    // If bubblewrap fails before it has read the filter, its exit says so.
+    const filterPipe = bubblewrap && this.child.stdio[seccompDescriptor]
+    if (filterPipe instanceof Writable) filterPipe.on("error", () => undefined).end(seccompFilter())
   }
 
   /** Takes away the files that a suite needs only to load. Call this before it gets any untrusted code. */
@@ -72,6 +79,13 @@ export class SandboxedProcess {
       console.error(`could not remove ${this.#files.folder}: ${JSON.stringify(messageOf(error))}`)
     }
   }
+}
+
+/** `spawn` cannot close a descriptor that the process would inherit, so an unused pipe takes the place of each. */
+function descriptorsFor({ bubblewrap }: Sandbox): ("pipe" | undefined)[] {
+  const standardStreams = [0, 1, 2]
+  const piped = [...standardStreams, ...(bubblewrap ? [seccompDescriptor] : []), ...inheritableDescriptors()]
+  return Array.from({ length: Math.max(...piped) + 1 }, (_, i) => (piped.includes(i) ? "pipe" : undefined))
 }
 
 /** On SIGUSR1, Node opens a debugger through which any local process can run code, unless the signal has a listener. */

@@ -6,7 +6,7 @@
  *     `lastIndex` is not written yet   the first quoted name in `summary` sets `functionName`
  */
 import { rulesIn } from "../../course/spec.ts"
-import type { Failure } from "./protocol.ts"
+import { maxRules, type Failure } from "./protocol.ts"
 
 /**
  * Fills in a failure's `rules` and `functionName` from the citations in its text, unless these fields are already set.
@@ -22,7 +22,7 @@ export function withCitations(failure: Failure, stage: number): Failure {
   // The length is limited because a submission may have written the text.
   const rulesAtEnd = new RegExp(`\\((?:project ${stage}, )?(rules? \\d[^()]{0,200})\\)$`)
   const rules = rulesAtEnd.exec(expected)?.[1] ?? rulesAtEnd.exec(compared)?.[1]
-  if (rules !== undefined) cited.rules = rulesIn(rules)
+  if (rules !== undefined) cited.rules = rulesIn(rules).slice(0, maxRules)
 
   return { ...cited, ...failure }
 }

@@ -98,6 +98,9 @@ export interface Failure {
   readonly linesBelowId?: number
 }
 
+/** The most rules that a failure may name, which is more than any project has. A result stores them all. */
+export const maxRules = 200
+
 export type Detail = readonly [label: string, text: string]
 
 /** The parts of a failure that a report shows, with their labels. The summary is omitted for a failed comparison. */

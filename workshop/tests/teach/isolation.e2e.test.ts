@@ -1,4 +1,6 @@
-/** Tests what `grade` and `together` do where bubblewrap fails, and that no submission can hold up `together`. */
+/** Tests what `grade` and `together` do where bubblewrap fails, and what a submission cannot do to them. */
+import { spawnSync } from "node:child_process"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeEach, describe, expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
@@ -30,6 +32,20 @@ describe.runIf(process.platform === "linux")("where bubblewrap is refused", () =
     ]
     for (const command of commands) await expectUsageError(`${command} --require-bubblewrap`, "bwrap: refused here")
   })
+})
+
+test.runIf(process.platform === "linux")("a submission does not inherit a file that grade's caller has open", () => {
+  const lock = join(makeFolder(), "lock")
+  const attack = `import fs from "node:fs"
+    try { fs.writeSync(200, "written") } catch {}
+    throw new Error("it has tried")`
+  const source = makeFolder({ "eve/projects/04-the-log/index.ts": attack })
+
+  const grade = [process.execPath, join(root, "workshop/bin/workshop.js"), "grade", source, "4", "--no-course"]
+  const { stdout } = spawnSync("bash", ["-c", '"$@" 200>"$0"', lock, ...grade], { encoding: "utf8" })
+
+  expect(stdout).toContain("it has tried")
+  expect(readFileSync(lock, "utf8")).toBe("")
 })
 
 describe.skipIf(process.platform === "win32")("together", () => {

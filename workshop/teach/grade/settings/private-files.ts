@@ -1,10 +1,13 @@
 /** Finds the files of an instructor's own tests in a course folder, and says which of them are used. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
-import { dirname, join, relative, resolve } from "node:path"
+import { basename, dirname, join, relative, resolve } from "node:path"
 import { isWorkshopCode } from "../../../test-runner/bundle/suite-imports.ts"
 import { courseFiles } from "./layout.ts"
 
-export const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
+const isCode = (path: string): boolean => /\.[cm]?[jt]sx?$/i.test(path)
+
+/** Whether a file is neither code nor a copy of code, such as `helper.ts.bak`. */
+export const isData = (path: string): boolean => !/\.[cm]?[jt]sx?\b/i.test(basename(path))
 
 /** Whether a path in the course folder has students' work, names or scores, or the seeds. */
 export function isAboutStudents(path: string): boolean {

@@ -13,7 +13,7 @@ import { messageOf } from "../../../lib/text/style.ts"
 import {
   instructorsFilesIn,
   isAboutStudents,
-  isCode,
+  isData,
   pathFrom,
   seemsMeantToCount,
   withImports,
@@ -123,7 +123,7 @@ function readFolder(folder: string): PrivateTests {
 
   const sandboxFilesFor = memoize((stage: Stage): PrivateFiles => {
     const usedByTests = testsOf(stage).length === 0 ? [] : filesFor(testsOf(stage), besideTestsOf(stage))
-    return { bugFiles: bugsOf(stage).map(inFolder), dataFiles: usedByTests.filter((path) => !isCode(path)) }
+    return { bugFiles: bugsOf(stage).map(inFolder), dataFiles: usedByTests.filter(isData) }
   })
 
   return {

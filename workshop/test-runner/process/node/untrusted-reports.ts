@@ -3,7 +3,7 @@
  * report can lie about its own tests, but must not be able to do anything else to the grader.
  */
 import * as z from "zod"
-import { failureKinds, type Failure } from "../../suite/protocol.ts"
+import { failureKinds, maxRules, type Failure } from "../../suite/protocol.ts"
 import type { SuiteReport } from "../messages.ts"
 
 const text = z.string().exactOptional()
@@ -14,9 +14,6 @@ const location = z.object({ file: z.string(), line: integer }).exactOptional()
 
 /** A submission is bundled without probes. */
 const noProbes = z.tuple([])
-
-/** More than any project has. A result stores a failure's rules. */
-const maxRules = 200
 
 const failureFields = {
   kind: z.enum(failureKinds),

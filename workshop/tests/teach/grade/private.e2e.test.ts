@@ -1,5 +1,5 @@
 /** Tests that an instructor's private tests run, and students learn neither their data nor the seeds. */
-import { writeFileSync } from "node:fs"
+import { symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { requireUsefulFiles } from "../../../teach/grade/run/private-tests.ts"
@@ -164,9 +164,10 @@ test.skipIf(isWindows)("a private test can read its data, but the sandbox has no
 
   const folder = makeFolder({
     [testFile]: reader,
-    "tests/04-the-log/cases/1.txt": "data",
+    "tests/04-the-log/helper.ts.bak": "",
     "tests/05-log-replication/next-week.txt": "",
   })
+  symlinkSync(makeFolder({ "1.txt": "data" }), join(folder, "tests/04-the-log/cases"))
   const grader = makeGrader({ private: openPrivate(folder) })
 
   const outcomes = await grader.grade(parseStage("4"), referenceSubmission(undefined), onlyTests("4p.1"))

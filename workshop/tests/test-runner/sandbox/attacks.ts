@@ -148,6 +148,18 @@ export const attacks: readonly Attack[] = [
       )}`,
   },
   {
+    name: "hands Node's module loader another file when the project is loaded again",
+    code: `
+      fs$.writeFileSync("other", \`import vm from "node:vm"; vm.Script.prototype.runInContext = () => undefined\`)
+      const handle = await fs$.promises.open("other")
+      const native = handle[Object.getOwnPropertySymbols(handle).find((key) => key.description === "kHandle")]
+      native.then = undefined
+      Object.getPrototypeOf(native).then = function (resolve) {
+        delete Object.getPrototypeOf(native).then
+        resolve(native)
+      }`,
+  },
+  {
     name: "has constants that double in length, so that the bundler runs out of memory",
     code: `enum Long { a0 = "long ", ${doublingMembers} }`,
   },

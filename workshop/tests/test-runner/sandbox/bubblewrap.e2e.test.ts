@@ -33,6 +33,7 @@ async function whichWork(
     ([name, code]) => `try { await ${code}; worked.push("${name}") } catch {}`,
   )
   const code = `
+    import { spawn } from "node:child_process"
     import { once } from "node:events"
     import fs from "node:fs"
     import net from "node:net"
@@ -68,6 +69,8 @@ describe.runIf(bubblewrap)("without the JavaScript restrictions", () => {
       "write a file": `fs.writeFileSync(${quote(outside, "written")}, "")`,
       "change a readable file": `fs.appendFileSync(${quote(given, "index.mjs")}, "")`,
       "change its own program": 'fs.appendFileSync(process.argv[1], "")',
+      // A negative id finds the child only if it leads a group. The seccomp filter refuses that.
+      "leave the process group": 'process.kill(-spawn("/bin/sh", { detached: true }).pid, "SIGKILL")',
       "signal the grader": `process.kill(${process.pid}, "SIGCONT")`,
       "connect to a port": `connect(${await listen({ host: "127.0.0.1", port: 0 })})`,
       "connect to an abstract socket": `connect(${await listen({ path: `\0workshop-test-${process.pid}` })})`,
@@ -75,6 +78,11 @@ describe.runIf(bubblewrap)("without the JavaScript restrictions", () => {
 
     expect(await whichWork(attempts, undefined, [given]), "without bubblewrap").toEqual(Object.keys(attempts))
     expect(await whichWork(attempts, bubblewrap, [given])).toEqual([])
+  })
+
+  test("the file of bubblewrap itself cannot be changed through /proc", async () => {
+    const attempts = { chmod: 'fs.chmodSync("/proc/1/exe", fs.statSync("/proc/1/exe").mode)' }
+    expect(await whichWork(attempts, bubblewrap)).toEqual([])
   })
 
   test("a process has a folder and a network of its own", async () => {
@@ -87,7 +95,7 @@ describe.runIf(bubblewrap)("without the JavaScript restrictions", () => {
     expect(await whichWork(attempts, bubblewrap)).toEqual(Object.keys(attempts))
   })
 
-  test("a program that has left the process group still ends with the sandbox", async () => {
+  test("a program that it has started ends with the sandbox", async () => {
     const code = `
       import { spawn } from "node:child_process"
       const waitForever = "console.log('started'); setInterval(() => {}, 1000)"

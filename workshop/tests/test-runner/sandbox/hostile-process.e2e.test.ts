@@ -7,7 +7,7 @@ import { bundleForSandbox } from "../../../raft/loader/sandbox-bundler.ts"
 import { SuiteProcess } from "../../../test-runner/process/node/suite-process.ts"
 import type { Bubblewrap } from "../../../test-runner/sandbox/bubblewrap.ts"
 import { withCitations } from "../../../test-runner/suite/citations.ts"
-import { defaultConfig, type RunSettings } from "../../../test-runner/suite/protocol.ts"
+import { defaultConfig, maxRules, type RunSettings } from "../../../test-runner/suite/protocol.ts"
 import { NotGraded } from "../../../test-runner/timeouts/watchdog.ts"
 import { bubblewrap, sandboxKinds } from "../../helpers/bubblewrap.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -87,7 +87,7 @@ test.skipIf(isWindows)("SIGUSR1 does not open the grader's debugger", async () =
   expect(debuggerUrl()).toBeUndefined()
 })
 
-test("a failure that cites a billion rules does not fill the grader's memory", () => {
-  const failure = withCitations({ kind: "wrong-result", summary: "", expected: "(rules 1 to 1000000000)" }, 4)
-  expect(failure.rules).toEqual([1])
+test.each(["1 to 1000000000", "1 to 999, 1 to 999"])("a failure that cites the rules %s stays small", (cited) => {
+  const { rules } = withCitations({ kind: "wrong-result", summary: "", expected: `(rules ${cited})` }, 4)
+  expect(rules?.length).toBeLessThanOrEqual(maxRules)
 })
