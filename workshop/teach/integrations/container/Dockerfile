@@ -1,4 +1,4 @@
-# The workshop with Python and Go, for grading submissions that must be trusted. See docs/teach/grading.md.
+# The workshop with Python and Go, for grading submissions that must be trusted. See docs/teach/isolation.md.
 FROM node:24
 RUN apt-get update && apt-get install -y --no-install-recommends python3 golang-go
 COPY . /workshop
