@@ -1,5 +1,4 @@
 /** Tests the grader against a suite's process that a submission has taken over, and that can send any report. */
-import { once } from "node:events"
 import { url as debuggerUrl } from "node:inspector"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
@@ -79,11 +78,9 @@ test.skipIf(isWindows).each([
 })
 
 test.skipIf(isWindows)("SIGUSR1 does not open the grader's debugger", async () => {
-  // Signals arrive in the order of their numbers, so the first has been handled when the second is.
-  const signalled = once(process, "SIGUSR2")
-  await runHostile('for (const n of [1, 2]) process.kill(process.ppid, "SIGUSR" + n); send(ran)', undefined)
-  await signalled
+  await runHostile('process.kill(process.ppid, "SIGUSR1"); send(ran)', undefined)
 
+  expect(process.listenerCount("SIGUSR1"), "without a listener, it may still be opening").toBeGreaterThan(0)
   expect(debuggerUrl()).toBeUndefined()
 })
 
