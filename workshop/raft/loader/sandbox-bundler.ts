@@ -4,7 +4,8 @@
  */
 import { fullStage, raftStages } from "../../course/stages.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { mixtures, mutantName, mutantsOfExports } from "../../test-runner/bundle/load-mutants.ts"
+import { mixturesOf, mutantName, mutantsOfExports } from "../../test-runner/bundle/load-mutants.ts"
+import { scoredMutants } from "../../test-runner/bundle/scored-mutants.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { constantsIn } from "../../test-runner/compile/outline.ts"
 import type { PlantedChange } from "./changed-rafts.ts"
@@ -31,7 +32,8 @@ export async function bundleForSandbox(
 
 const publicRafts = memoize((): readonly NamedRaft[] => {
   const unchanged = allEntries.map((name) => ({ name, bundle: () => bundleEntryText(referenceSource, name) }))
-  const mixed = mixtures().map(({ name, source }) => ({ name, bundle: () => bundleEntryText(source, "raft") }))
+  const mixtures = mixturesOf(scoredMutants().variants)
+  const mixed = mixtures.map(({ name, source }) => ({ name, bundle: () => bundleEntryText(source, "raft") }))
 
   const mutants = [...raftStages, fullStage].flatMap((stage) => {
     const { bugs, variants } = mutantsOfExports(stage)

@@ -2,14 +2,17 @@
  * Builds a kit's sealed files: the suites, the reference solutions, and the Rafts with planted bugs. They are minified
  * and compressed, so that students can run them but do not read them: see `course/sealed/seal.ts`.
  */
+import { join, readText } from "#host/files"
 import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
 import { stages, fullStage } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
 import { bundleMinified, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
 import { bundleSuite, suiteName } from "../../test-runner/bundle/bundle-suite.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
-import { mixtures, loadMutants, raftMutants } from "../../test-runner/bundle/load-mutants.ts"
+import { mixturesOf, loadMutants, raftMutants } from "../../test-runner/bundle/load-mutants.ts"
+import { scoredMutants, scoredPath } from "../../test-runner/bundle/scored-mutants.ts"
 import { allEntries } from "../../raft/loader/entry-points.ts"
 
 export async function sealSuites(): Promise<Files> {
@@ -39,6 +42,8 @@ async function raftTexts(): Promise<Texts> {
 
   for (const { stage, ...mutants } of projects) Object.assign(texts, await mutantTexts(stage, mutants))
 
-  for (const { name, source } of mixtures()) texts[name] = await bundleMinified(source, "raft")
+  texts[scoredPath] = readText(join(root, scoredPath))
+  for (const { name, source } of mixturesOf(scoredMutants().variants))
+    texts[name] = await bundleMinified(source, "raft")
   return texts
 }

@@ -107,6 +107,16 @@ export function raftMutants(): readonly (Mutants & { readonly stage: Stage })[] 
   })
 }
 
+export interface MutantOfStage {
+  readonly stage: Stage
+  readonly mutant: Bug | Variant
+}
+
+/** The correct variants among `raftMutants`, in one list. */
+export function raftVariants(): readonly MutantOfStage[] {
+  return raftMutants().flatMap(({ stage, variants }) => variants.map((mutant) => ({ stage, mutant })))
+}
+
 /**
  * A correct Raft implementation with one variant per project. It differs from the reference only where the spec leaves
  * a choice.
@@ -118,22 +128,20 @@ export interface Mixture {
 }
 
 /**
- * Returns enough mixtures to cover every variant. In projects 5 and 7, the variants written by someone else come last,
+ * Returns enough mixtures to cover these variants. In projects 5 and 7, the variants written by someone else come last,
  * so they are combined with each other.
  */
-export function mixtures(): readonly Mixture[] {
-  const all = raftMutants()
-  const length = Math.max(...all.map(({ variants }) => variants.length))
+export function mixturesOf(variants: readonly MutantOfStage[]): readonly Mixture[] {
+  const byProject = raftStages.map(({ n }) => variants.filter(({ stage }) => stage.n === n).toReversed())
+  const length = Math.max(...byProject.map((ofProject) => ofProject.length))
 
   return Array.from({ length }, (_, i) => {
     const choices: string[] = []
     let edits: Edits = {}
 
-    for (const { stage, variants } of all) {
-      const variant = variants.toReversed()[i]
-      if (!variant) continue
-      choices.push(mutantName(stage, variant))
-      edits = { ...edits, ...codeSourceOf(stage, variant).edits }
+    for (const { stage, mutant } of byProject.flatMap((ofProject) => ofProject[i] ?? [])) {
+      choices.push(mutantName(stage, mutant))
+      edits = { ...edits, ...codeSourceOf(stage, mutant).edits }
     }
 
     return { name: `mixture/${i}`, choices, source: { ...referenceSource, edits } }

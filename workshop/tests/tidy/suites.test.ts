@@ -10,6 +10,7 @@ import { root } from "../../lib/root.ts"
 import { testFilesOf } from "../../test-runner/bundle/bundle-suite.ts"
 import { byId } from "../../test-runner/run/outcome.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
+import { scoredMutants } from "../../test-runner/bundle/scored-mutants.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
@@ -77,4 +78,13 @@ test("the suites use nothing of #suite that is deprecated", () => {
   }
 
   expect(found).toEqual([])
+})
+
+test("project 8 scores the bugs that its catalogue describes, and 100 others", () => {
+  const { catalogue, otherBugs } = scoredMutants()
+  const described: readonly string[] = read("projects/08-testing/CATALOGUE.md").match(/(?<=^\| `)[\w-]+/gm) ?? []
+  expect(catalogue.map(({ mutant }) => mutant.id).toSorted()).toEqual(described.toSorted())
+
+  const others = otherBugs.map(({ mutant }) => mutant.id).filter((id) => !described.includes(id))
+  expect(new Set(others).size).toBe(100)
 })

@@ -6,6 +6,7 @@ import { folder, raftStages, stages, type Stage } from "../../../course/stages.t
 import { filesIn } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { entries } from "../../../raft/loader/entry-points.ts"
+import { scoredPath } from "../../../test-runner/bundle/scored-mutants.ts"
 import { solutionIn } from "../../../test-runner/progress/language.ts"
 import { bundlerSettings, importsOf, lockedVersions, shippedText } from "./imported-code.ts"
 
@@ -36,7 +37,7 @@ function raftsWithMutants(): readonly string[] {
 /** What a suite's helpers read or bundle while they run, which their imports do not show. */
 export const loadedBy: Readonly<Record<string, () => readonly string[]>> = {
   "tests/support/protocols/rafts.ts": raftsWithMutants,
-  "tests/08-testing/support/scores.ts": () => [...raftsWithMutants(), "projects/08-testing/CATALOGUE.md"],
+  "tests/08-testing/support/scores.ts": () => [...raftsWithMutants(), scoredPath],
   "tests/11-the-rest-of-raft/support/together/operator.ts": () => [entries.client.file],
   "workshop/raft/loader/changed-rafts.ts": () => [...raftsWithMutants(), entries.forgetful.file, entries.ticketA.file],
   "workshop/raft/simulation/hunt/load-ticket.ts": () => [entries.raft.file, entries.tickets.file, entries.hunt.file],

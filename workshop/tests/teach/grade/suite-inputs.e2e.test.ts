@@ -67,7 +67,7 @@ test.each([
   ["tests/09-simulation/support/tickets.ts", [simulationStage]],
   ["tests/05-log-replication/verification/trivial-tests.json", [replicationStage]],
   ["tests/05-log-replication/verification/bugs.diff", [testingStage, simulationStage]],
-  ["projects/08-testing/CATALOGUE.md", [testingStage]],
+  ["tests/08-testing/verification/scored.json", [testingStage]],
   ["projects/05-log-replication/index.ts", stages.slice(replicationStage.n - 1)],
   ["workshop/languages/python/main.py", stages],
   ["tests/05-log-replication/verification/caught-by.json", []],
