@@ -1,24 +1,18 @@
 /**
- * `npm run bench`: benchmarks project 8's searches, project 9's hunts, the lab, real servers, how well `test`
- * explains a failure, and the gradebook; `npm run bench -- search lab` runs only those two. To evaluate a change, run
- * the benchmarks before and after it, on the same machine.
+ * `npm run bench`: benchmarks project 8's searches, project 9's hunts, real servers, and how well `test` explains a
+ * failure; `npm run bench search hunts` runs only those two. To evaluate a change, run the benchmarks before and after
+ * it, on the same machine.
  */
 import { measureAllDiagnosis, measureDiagnosis, measureDiagnosisInStores } from "./diagnosis/diagnosis.ts"
-import { measureGradebook } from "./gradebook-speed.ts"
-import { measureHunts, measureTickets } from "./hunt-speed.ts"
-import { measureLab } from "./lab-speed.ts"
+import { measureHunts } from "./hunt-speed.ts"
 import { measureSearch } from "./search-speed.ts"
-import { measureServers, measureSnapshots } from "./server-speed.ts"
+import { measureServers } from "./server-speed.ts"
 
 const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
   search: measureSearch,
-  tickets: measureTickets,
   hunts: measureHunts,
-  lab: measureLab,
   servers: measureServers,
-  snapshots: measureSnapshots,
   diagnosis: measureDiagnosis,
-  gradebook: measureGradebook,
 }
 
 /** These take too long to run unless they are asked for. */

@@ -1,15 +1,11 @@
 /**
- * Benchmarks of project 9's simulator: how many planted bugs it finds, and how long judging the tickets takes. A hunt
- * is a short run in which a nemesis chooses the faults.
+ * Measures how many planted bugs project 9's simulator finds. A hunt is a short run in which a nemesis chooses the
+ * faults.
  */
-import type { CreateNemesis } from "../../../projects/09-simulation/contract.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { raftMutants } from "../../test-runner/bundle/load-mutants.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
-import { loadTicket } from "../../raft/simulation/hunt/load-ticket.ts"
-import { ticketNames } from "../../raft/loader/ticket.ts"
-import { judgeTicket, runOnce } from "../../raft/simulation/hunt/judge-ticket.ts"
 import { loadHunting, loadMutantRaft, loadRaft, loadSimulation } from "../../raft/loader/loader.ts"
 import { planRun, type SimulationRequest } from "../../raft/simulation/plan.ts"
 import { judgeRun, trySeeds } from "../../raft/simulation/runs.ts"
@@ -92,39 +88,4 @@ async function measure(label: string, ids: readonly string[], { faults, seeds }:
   print(`${command}: finds ${ids.length - missed.length} of ${ids.length} ${label} in ${total.toFixed(0)} s`)
   if (missed.length > 0) print(`  missed: ${missed.join(", ")}`)
   return total
-}
-
-const idle: CreateNemesis = () => () => []
-
-/** Keeps the cluster as busy as a nemesis can. */
-const busy: CreateNemesis =
-  () =>
-  ({ after, sent }) => [
-    { kind: "hurry", server: after.id, for: Infinity },
-    ...sent.map((message) => ({ kind: "duplicate", message, after: 0 }) as const),
-  ]
-
-/**
- * Measures the CPU time for judging project 9's three tickets. The first figure includes Node's warming up, as in the
- * suite.
- */
-export async function measureTickets(): Promise<void> {
-  const tickets = await Promise.all(ticketNames.map(loadTicket))
-  const reference = await loadSimulation(referenceSource, await loadRaft(referenceSource))
-
-  const cases = [
-    { label: "a nemesis that does nothing", nemesis: idle },
-    { label: "the three reference nemeses", nemesis: undefined },
-    { label: "one that doubles the work", nemesis: busy },
-  ]
-
-  for (const { label, nemesis } of cases) {
-    const { seconds } = timed(() => {
-      for (const loaded of tickets) {
-        const setup = { ...loaded, nemesis: nemesis ?? reference[`nemesis${loaded.name}`] }
-        judgeTicket(loaded.ticket, (seed) => runOnce(setup, seed), "until decided")
-      }
-    })
-    print(`tickets: judging ${label}: ${seconds.toFixed(1)} s`)
-  }
 }

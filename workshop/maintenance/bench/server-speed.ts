@@ -87,39 +87,6 @@ async function catchUp(cluster: LocalCluster, follower: string, leader: string):
   )
 }
 
-/**
- * Measures what a large state costs project 11 under load: a follower needs a snapshot of over 20 MB, and more are
- * written meanwhile.
- */
-export async function measureSnapshots(): Promise<void> {
-  await withCleanUp(async (after) => {
-    const cluster = await startCluster(after, 11)
-    const leader = await cluster.leader()
-    const port = cluster.port(leader)
-    const follower = cluster.ids.find((id) => id !== leader) ?? ""
-    const { currentTerm } = await statusOf(cluster, leader)
-
-    cluster.kill(follower)
-    await fill(port, { keys: 42_000, bytes: 500 })
-    // A log is compacted after 20,000 entries at the latest, so the snapshot has every key.
-    await runBenchmark(port, { clients: 64, commands: "set", count: 50_000 })
-
-    const start = performance.now()
-    const bringBack = async (): Promise<void> => {
-      cluster.start(follower)
-      await catchUp(cluster, follower, leader)
-      print(`snapshots: a follower has 21 MB of values after ${((performance.now() - start) / 1000).toFixed(1)} s`)
-    }
-
-    const benchmark = runBenchmark(port, { clients: 64, commands: "set", count: 150_000 })
-    const [lines] = await Promise.all([benchmark, bringBack()])
-    for (const line of lines) print(`snapshots: meanwhile, clients: 64, ${line}`)
-
-    const statusAfter = await statusOf(cluster, leader)
-    print(`snapshots: elections: ${statusAfter.currentTerm - currentTerm}`)
-  })
-}
-
 /** Makes Node print its peak memory, in KiB, when it exits. Unlike `ps` or `/proc`, this works on every system. */
 const printPeak =
   "--import=data:text/javascript,process.on('exit',()=>console.log('maxRSS '+process.resourceUsage().maxRSS))"
