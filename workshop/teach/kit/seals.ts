@@ -43,7 +43,8 @@ async function raftTexts(): Promise<Texts> {
   for (const { stage, ...mutants } of projects) Object.assign(texts, await mutantTexts(stage, mutants))
 
   texts[scoredPath] = readText(join(root, scoredPath))
-  for (const { name, source } of mixturesOf(scoredMutants().variants))
+  for (const { name, source } of mixturesOf(scoredMutants().variants)) {
     texts[name] = await bundleMinified(source, "raft")
+  }
   return texts
 }
