@@ -10,6 +10,8 @@ import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { root, pathFromRoot } from "../../lib/root.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
+import { solutionWithBug, writtenByStudent } from "./student-work.ts"
+import { replaced } from "./text.ts"
 import type { Effort } from "../../test-runner/effort.ts"
 import type { main } from "../../bin/main.ts"
 
@@ -33,6 +35,21 @@ export class Repository {
 
   write(file: string, text: string): void {
     writeFiles(this.path, [[file, text]])
+  }
+
+  /** Replaces the first match in a file, which must not be a copy of a reference solution. */
+  edit(file: string, find: string | RegExp, replacement: string): void {
+    this.write(file, replaced(this.read(file), find, replacement))
+  }
+
+  /** Copies one student's work on a project into `projects/`. Use it where a test edits the code or quotes it. */
+  copyStudentWork(name: string): void {
+    writeFiles(this.path, writtenByStudent(name))
+  }
+
+  /** Copies the reference solution to a bug's project into `projects/`, with that bug planted. */
+  plant(bug: string): void {
+    writeFiles(this.path, solutionWithBug(bug))
   }
 
   /** Copies a project's reference solution into the student's `projects/`. */

@@ -1,20 +1,53 @@
-/** One student's work on the whole course, which was written from the pages alone. */
+/**
+ * Code for the tools' tests to work on. No test may quote a reference solution, because whoever tidies the solution
+ * would then have to fix the test. A test therefore plants a bug by its name, or edits one student's work on the whole
+ * course, which was written from the pages alone and does not change with the solutions.
+ */
 import { readFileSync } from "node:fs"
-import { join } from "node:path"
+import { join, posix } from "node:path"
 import { readSkeletons } from "../../course/skeletons.ts"
+import { folder, stages } from "../../course/stages.ts"
 import { filesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
+import { findBug } from "../../raft/loader/changed-rafts.ts"
+import { applyEdits } from "../../test-runner/suite/mutants.ts"
 
 /** Its files end in `.txt`, so that our compiler, linter and formatter leave them as the student wrote them. */
 const workFolder = "tests/verification/student-work"
 
+const read = (path: string): string => readFileSync(join(root, path), "utf8")
+
+/**
+ * The files that the student has written, by their paths in `projects/`.
+ * @param project  a project's folder, such as `04-the-log`. By default, all projects
+ */
+export function writtenByStudent(project = "."): ReadonlyMap<string, string> {
+  const inProjects = (path: string) => path.replace(workFolder, "projects").replace(/\.txt$/, "")
+  return new Map(filesIn(posix.join(workFolder, project)).map((path) => [inProjects(path), read(path)]))
+}
+
 /** The skeletons, with the student's files in place of some. */
 export function studentProjectFiles(): ReadonlyMap<string, string> {
-  const files = new Map(Object.entries(readSkeletons()))
+  return new Map([...Object.entries(readSkeletons()), ...writtenByStudent()])
+}
 
-  for (const path of filesIn(workFolder)) {
-    const inProjects = path.replace(workFolder, "projects").replace(/\.txt$/, "")
-    files.set(inProjects, readFileSync(join(root, path), "utf8"))
+/** The student's version of a file, such as `projects/04-the-log/index.ts`. */
+export function studentFile(path: string): string {
+  return read(`${path.replace("projects", workFolder)}.txt`)
+}
+
+/**
+ * The reference solution to a bug's project, with that bug planted, by the files' paths in `projects/`.
+ * @param id  the bug's name in a `bugs.diff`, such as `vote-twice`
+ */
+export function solutionWithBug(id: string): ReadonlyMap<string, string> {
+  const { stage, bug } = findBug(id, stages)
+  const solution = folder("solutions", stage)
+  const files = new Map<string, string>()
+
+  for (const path of filesIn(solution)) {
+    const edits = bug.edits.filter(({ file = "index.ts" }) => path === `${solution}/${file}`)
+    files.set(path.replace("solutions", "projects"), applyEdits(read(path), edits, path))
   }
 
   return files

@@ -1,4 +1,5 @@
 /** Helpers for finding things in source code and in a command's output. */
+import { stripVTControlCharacters } from "node:util"
 
 /** Returns the number of the first line that contains `part`, counting from 1, or 0 if there is none. */
 export function lineNumberOf(text: string, part: string): number {
@@ -13,4 +14,19 @@ export function unwrap(text: string): string {
 /** Returns a pattern for a text that matches all these parts in order, with anything between them. */
 export function inOrder(...parts: readonly RegExp[]): RegExp {
   return new RegExp(parts.map(({ source }) => source).join("[^]*"))
+}
+
+/**
+ * Replaces the first match in a fixture, as `String.replace` does.
+ * @throws if there is none, since the test would then try something other than what it says
+ */
+export function replaced(text: string, find: string | RegExp, replacement: string): string {
+  const isFound = typeof find === "string" ? text.includes(find) : text.search(find) >= 0
+  if (!isFound) throw new Error(`the text to be edited does not contain ${String(find)}`)
+  return text.replace(find, replacement)
+}
+
+/** Returns printed text as a snapshot shows it, without colours. */
+export function screen(printed: string | readonly string[]): string {
+  return stripVTControlCharacters([printed].flat().join("\n")).trimEnd()
 }
