@@ -8,7 +8,7 @@ import { filesIn } from "../../lib/files.ts"
 import { pathFromRoot } from "../../lib/root.ts"
 
 /** The names of the projects in `vitest.config.ts`. */
-const allProjects = ["mine", "my-tests", "reference", "workshop", "e2e", "tidy", "site"] as const
+const allProjects = ["mine", "my-tests", "reference", "workshop", "slow", "e2e", "tidy", "site"] as const
 
 export type ProjectName = (typeof allProjects)[number]
 

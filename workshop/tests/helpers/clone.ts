@@ -1,17 +1,14 @@
 /** Copies of this repository for end-to-end tests, and the means to run commands in them. */
 import { spawn, type ChildProcess } from "node:child_process"
 import { once } from "node:events"
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs"
+import { mkdtempSync, readdirSync, realpathSync, rmSync } from "node:fs"
 import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeEach, expect, vi, onTestFinished } from "vitest"
-import { writeFiles } from "../../lib/files.ts"
-import { readSkeletons } from "../../course/skeletons.ts"
-import { root, pathFromRoot } from "../../lib/root.ts"
+import { caches, copyCourse, linkPackages } from "./copy-course.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
-import { solutionWithBug, writtenByStudent } from "./student-work.ts"
-import { replaced } from "./text.ts"
+import { Workspace } from "./workspace.ts"
 import type { Effort } from "../../test-runner/effort.ts"
 import type { main } from "../../bin/main.ts"
 
@@ -19,42 +16,11 @@ import type { main } from "../../bin/main.ts"
 export const hangTimeoutMs = 600_000
 
 /** A repository in which a test runs commands. It has its own projects and saved results. */
-export class Repository {
-  readonly path: string
-
+export class Repository extends Workspace {
   /** @param path  the repository's folder. Our packages are linked into it */
   constructor(path: string) {
-    this.path = path
-    // Unlike a symbolic link, a junction needs no privileges on Windows.
-    symlinkSync(join(root, "node_modules"), join(path, "node_modules"), "junction")
-  }
-
-  read(file: string): string {
-    return readFileSync(join(this.path, file), "utf8")
-  }
-
-  write(file: string, text: string): void {
-    writeFiles(this.path, [[file, text]])
-  }
-
-  /** Replaces the first match in a file, which must not be a copy of a reference solution. */
-  edit(file: string, find: string | RegExp, replacement: string): void {
-    this.write(file, replaced(this.read(file), find, replacement))
-  }
-
-  /** Copies one student's work on a project into `projects/`. Use it where a test edits the code or quotes it. */
-  copyStudentWork(name: string): void {
-    writeFiles(this.path, writtenByStudent(name))
-  }
-
-  /** Copies the reference solution to a bug's project into `projects/`, with that bug planted. */
-  plant(bug: string): void {
-    writeFiles(this.path, solutionWithBug(bug))
-  }
-
-  /** Copies a project's reference solution into the student's `projects/`. */
-  solve(name: string): void {
-    cpSync(join(root, "solutions", name), join(this.path, "projects", name), { recursive: true })
+    super(path)
+    linkPackages(path)
   }
 
   workshop(...args: readonly string[]): Promise<CommandResult> {
@@ -116,31 +82,6 @@ export function childEnvironment(): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(inherited), NO_COLOR: "1" }
 }
 
-/** The caches in `.workshop` that clones can reuse. They hold none of a student's results. */
-const caches = ["command", "bundles", "suites", "zod", "outlines.bin"]
-
-const notCopied = [".git", "node_modules", "projects", "data", "course"]
-
-function isCopied(from: string): boolean {
-  const path = pathFromRoot(from)
-  const [folder, name] = path.split("/")
-  if (folder === ".workshop" && name !== undefined) return caches.includes(name)
-  return !notCopied.includes(path)
-}
-
-const skeletons = Object.entries(readSkeletons())
-
-function writeSkeletons(repository: string): void {
-  for (const [file, text] of skeletons) {
-    const original = join(root, file)
-    const isUnchanged = existsSync(original) && readFileSync(original, "utf8") === text
-
-    // The cached bundles stay valid only if their sources keep their times.
-    if (isUnchanged) cpSync(original, join(repository, file), { preserveTimestamps: true })
-    else writeFiles(repository, [[file, text]])
-  }
-}
-
 function removeAllExcept(folder: string, kept: readonly string[]): void {
   for (const name of readdirSync(folder)) {
     if (!kept.includes(name)) rmSync(join(folder, name), { recursive: true, force: true })
@@ -160,10 +101,10 @@ export class SharedClone extends Repository {
    */
   constructor(name = "C# (raft) 100%") {
     const path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`))
-    cpSync(root, path, { recursive: true, preserveTimestamps: true, filter: isCopied })
-    writeSkeletons(path)
+    copyCourse(path)
 
     super(path)
+    this.restoreSkeletons()
     afterAll(() => this.remove())
   }
 }
@@ -175,12 +116,12 @@ export class SharedClone extends Repository {
 export class Clone extends SharedClone {
   constructor(name?: string) {
     super(name)
-    const courseFiles = readdirSync(this.path).filter((entry) => entry !== "projects")
+    const courseFiles = readdirSync(this.path)
 
     beforeEach(() => {
       removeAllExcept(this.path, courseFiles)
       removeAllExcept(join(this.path, ".workshop"), caches)
-      writeSkeletons(this.path)
+      this.restoreSkeletons()
     })
   }
 }

@@ -82,7 +82,7 @@ export function expectUsageError(command: string, output: string | RegExp, run =
 }
 
 /** Splits a command into its words. The path of this repository stays whole, even if it has a space. */
-function splitAtSpaces(command: string): readonly string[] {
+export function splitAtSpaces(command: string): readonly string[] {
   const placeholder = "<root>"
   const words = command.replaceAll(root, placeholder).split(" ")
   return words.filter((word) => word !== "").map((word) => word.replaceAll(placeholder, root))

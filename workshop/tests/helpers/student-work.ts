@@ -6,11 +6,12 @@
 import { readFileSync } from "node:fs"
 import { join, posix } from "node:path"
 import { readSkeletons } from "../../course/skeletons.ts"
-import { folder, stages } from "../../course/stages.ts"
+import { folder, stages, type Stage } from "../../course/stages.ts"
 import { filesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
-import { applyEdits } from "../../test-runner/suite/mutants.ts"
+import { codeSourceFor, subjectFromFiles, type CodeSource } from "../../test-runner/compile/code-source.ts"
+import { applyEdits, type Edit } from "../../test-runner/suite/mutants.ts"
 
 /** Its files end in `.txt`, so that our compiler, linter and formatter leave them as the student wrote them. */
 const workFolder = "tests/verification/student-work"
@@ -51,4 +52,22 @@ export function solutionWithBug(id: string): ReadonlyMap<string, string> {
   }
 
   return files
+}
+
+/** The files of one project as the student has them, with these edits. */
+export function editedStudentFiles(stage: Stage, edits: readonly Edit[]): ReadonlyMap<string, string> {
+  const projectFolder = folder("projects", stage)
+  const files = new Map([...Object.entries(readSkeletons(projectFolder)), ...writtenByStudent(stage.name)])
+
+  for (const edit of edits) {
+    const path = `${projectFolder}/${edit.file ?? "index.ts"}`
+    files.set(path, applyEdits(files.get(path) ?? "", [edit], path))
+  }
+
+  return files
+}
+
+/** The same files for a suite to run, on the reference solutions to the earlier projects. */
+export function editedStudentWork(stage: Stage, edits: readonly Edit[]): CodeSource {
+  return codeSourceFor(subjectFromFiles("mine", stage, editedStudentFiles(stage, edits)), stage, "reference")
 }

@@ -26,6 +26,14 @@ export function replaced(text: string, find: string | RegExp, replacement: strin
   return text.replace(find, replacement)
 }
 
+/** Puts an expression in place of the call `notImplemented("name", …)`. In the expression, `$&` is that call. */
+export function withStubFilled(skeleton: string, name: string, expression: string): string {
+  const calls = skeleton.match(/notImplemented\(\s*"[^"]*",\s*"[^"]*",?\s*\)/g)
+  const call = calls?.find((each) => each.includes(`"${name}"`))
+  if (call === undefined) throw new Error(`the skeleton has no stub for ${name}`)
+  return skeleton.replace(call, expression)
+}
+
 /** Returns printed text as a snapshot shows it, without colours. */
 export function screen(printed: string | readonly string[]): string {
   return stripVTControlCharacters([printed].flat().join("\n")).trimEnd()
