@@ -32,7 +32,7 @@ import { formatLocation } from "../../lib/location.ts"
 import { formatProjects } from "../../course/stages.ts"
 
 /** The failure to show, if there is one that the student can fix now. */
-export function firstFailure({ next }: RunRecord): TestOutcome | undefined {
+export function firstFailure({ next }: Pick<RunRecord, "next">): TestOutcome | undefined {
   return next.kind === "fix" ? next.test : undefined
 }
 

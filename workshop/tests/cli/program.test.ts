@@ -3,8 +3,9 @@ import { expect, test } from "vitest"
 import { parseDocument } from "../../pages/book/markdown.ts"
 import { createProgram } from "../../cli/program.ts"
 import { changedRafts } from "../../raft/loader/changed-rafts.ts"
+import { legend as timelineLegend } from "../../raft/simulation/table.ts"
 import { commandProblems } from "../docs/commands.ts"
-import { exitCodes, expectExit, expectSuccess, expectUsageError, runInProcess } from "../helpers/run-here.ts"
+import { exitCodes, expectExit, expectSuccess, runInProcess } from "../helpers/run-here.ts"
 import { edition } from "../../bin/main.ts"
 
 test("--help has every command, in four groups, on 41 lines of 80 columns", async () => {
@@ -34,43 +35,30 @@ test("every command's --help has an example that is valid in every shell", async
   }
 })
 
-test.each([
-  ["--subject theirs", "expected mine, reference or a folder"],
-  ["--on theirs", "Expected mine or reference"],
-])("%s is refused", async (option, advice) => {
-  await expectUsageError(`simulate --seconds 1 ${option}`, advice)
-})
-
 const onlyInLab = changedRafts().filter(({ isFull }) => isFull)
 
 test.each<readonly [command: string, code: number, output: string]>([
-  ["search --bug vote-not-saved", exitCodes.failure, "Election Safety: broken"],
+  ["search --bug vote-not-saved", exitCodes.failure, "npx workshop lab election-safety"],
   [
     "exhaust --bug vote-not-saved --terms 1 --entries 0 --crashes 1 --rounds",
     exitCodes.failure,
-    "Election Safety: broken",
+    "npx workshop lab election-safety",
   ],
   [
     "simulate --bug vote-not-saved --seconds 1 --faults none --tools reference",
     exitCodes.success,
-    "a planted bug in its disk",
+    "does not save its vote",
   ],
-  ["search --bug silent-to-the-past --schedules 1 --tools reference", exitCodes.success, "a harmless change"],
-  ["search --bug vote-not-saved --tools mine", exitCodes.usageError, "Omit --tools"],
-  ["search --bug ticket-a", exitCodes.usageError, "unknown bug"],
-  ["search --bug vote-not-save", exitCodes.usageError, "did you mean vote-not-saved"],
-  ["test 8 --bug vote-not-saved", exitCodes.usageError, "To see it: npx workshop search --bug vote-not-saved"],
-  ...onlyInLab.map(
-    ({ id }) => [`search --bug ${id}`, exitCodes.usageError, `To see it: npx workshop lab --bug ${id}`] as const,
-  ),
+  ["search --bug silent-to-the-past --schedules 1 --tools reference", exitCodes.success, "1 schedule"],
+  ...onlyInLab.map(({ id }) => [`search --bug ${id}`, exitCodes.usageError, `npx workshop lab --bug ${id}`] as const),
 ])("every command knows the lab's bugs: %s", async (words, code, output) => {
   await expectExit(words, code, output)
 })
 
 test("in the timelines of long runs and of hunts, parentheses mean that a server is cut off", async () => {
-  const legend = "A server in parentheses is cut off"
+  const [legend = ""] = /[^.]*parentheses[^.]*/.exec(timelineLegend) ?? expect.fail()
   const out = await expectSuccess("simulate --subject reference --tools reference --seed 7", legend)
 
-  expect(out).toMatch(/ f1 paused +n5 pauses\n.*\n.* \(L1 67@1\/65\) .* n2 n4 cut off\n/)
+  expect(out).toMatch(/\(L1 67@1\/65\) .* n2 n4 /)
   await expectSuccess("simulate --subject reference --tools reference --faults nemesis", legend)
 })

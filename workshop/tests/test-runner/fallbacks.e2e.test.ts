@@ -17,7 +17,8 @@ import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import { skeletonIn } from "../../test-runner/progress/language.ts"
 import { graderOptions, onlyTests } from "../helpers/fixtures.ts"
 import { styles, combineStyles, type Texts } from "./styles.ts"
-import { lineNumberOf } from "../helpers/text.ts"
+import { writtenByStudent } from "../helpers/student-work.ts"
+import { lineNumberOf, replaced } from "../helpers/text.ts"
 import { weeklyIf } from "../helpers/weekly.ts"
 
 const runner = new SuiteRunner({ reuse: true })
@@ -45,17 +46,31 @@ function solved(n: number, ...files: readonly string[]): Texts {
   return texts
 }
 
-/** Changes the file whose path ends in `file`. */
+/** The files that one student has written for a project. */
+const ofStudent = (n: number): Texts => Object.fromEntries(writtenByStudent(stageOf(String(n)).name))
+
+function pathOf(files: Texts, file: string): string {
+  return Object.keys(files).find((name) => name.endsWith(`/${file}`) && !name.includes("/given/")) ?? expect.fail(file)
+}
+
+/** Changes the file whose path ends in `file`. It must be a skeleton or the student's, and not a reference solution. */
 function edited(files: Texts, file: string, ...edits: readonly (readonly [string | RegExp, string])[]): Texts {
-  const path = Object.keys(files).find((name) => name.endsWith(`/${file}`) && !name.includes("/given/")) ?? ""
+  const path = pathOf(files, file)
   let text = files[path] ?? ""
-
-  for (const [from, to] of edits) {
-    expect(text).toMatch(from)
-    text = text.replace(from, to)
-  }
-
+  for (const [from, to] of edits) text = replaced(text, from, to)
   return { ...files, [path]: text }
+}
+
+/** Puts this code in place of some exports of a solved file. The code reaches the original ones as `solved.NAME`. */
+function overridden(files: Texts, file: string, code: string): Texts {
+  const path = pathOf(files, file)
+  const up = path.includes("/optional/") ? "../.." : ".."
+  const wrapper = `import { notImplemented } from "${up}/not-implemented.ts"
+import * as solved from "./solved-${file}"
+export * from "./solved-${file}"
+${code}
+`
+  return { ...files, [path]: wrapper, [path.replace(file, `solved-${file}`)]: files[path] ?? "" }
 }
 
 const subjectOf = (files: Texts, stage = stageOf("11")) => subjectFromFiles("x", stage, new Map(Object.entries(files)))
@@ -73,21 +88,18 @@ async function expectResults(files: Texts, expected: Readonly<Record<string, str
   expect(kindsOf(await runTests(files, Object.keys(expected)))).toEqual(expected)
 }
 
-/** An edit that imports `notImplemented`, given the way from the file to `projects/`. */
-const importStub = (up: string) => [/^/, `import { notImplemented } from "${up}/not-implemented.ts"\n`] as const
+const encodeStub = 'notImplemented("encode", "1, optional.md, rules 16 to 19")'
 
 /**
  * A half-finished project 1. The required functions are written. `encode` handles only simple strings, `RespDecoder` is
  * finished, and `connect` is untouched.
  */
-const halfOf1 = edited(
+const halfOf1 = overridden(
   solved(1, "kv.ts", "queue.ts", "server.ts", "optional/resp.ts"),
   "resp.ts",
-  importStub("../.."),
-  [
-    /export function encode.*\n/,
-    '$&  if (value.type !== "simple" && value.type !== "error") return notImplemented("encode", "1, optional.md, rules 16 to 19")\n',
-  ],
+  `export function encode(value) {
+    return value.type === "simple" || value.type === "error" ? solved.encode(value) : ${encodeStub}
+  }`,
 )
 
 /**
@@ -168,8 +180,8 @@ describe("the way in which code is written", () => {
 
 describe("code that a student has begun is not replaced", () => {
   test("a stub in a branch that is never taken costs no test", async () => {
-    const branch = '$&  if (arguments.length > 9) notImplemented("encode", "1, optional.md, rules 16 to 19")\n'
-    const files = edited(solved(1), "resp.ts", importStub("../.."), [/export function encode.*\n/, branch])
+    const encode = `export const encode = (value) => (value === undefined ? ${encodeStub} : solved.encode(value))`
+    const files = overridden(solved(1), "resp.ts", encode)
 
     await expectResults(files, { "1e.1": "passes", "1e.2": "passes", "1f.1": "passes" })
   })
@@ -189,8 +201,8 @@ describe("code that a student has begun is not replaced", () => {
   })
 
   test("the chapter on reads does not need leases", async () => {
-    const stub = 'return notImplemented("leaseFor", "11, chapter 5, step 6, rule 38")'
-    const files = edited(solved(11, "reads.ts"), "reads.ts", importStub(".."), [/return shortest .*/, stub])
+    const stub = 'export const leaseFor = () => notImplemented("leaseFor", "11, chapter 5, step 6, rule 38")'
+    const files = overridden(solved(11, "reads.ts"), "reads.ts", stub)
 
     await expectResults(files, { "11e.3": "passes", "11e.49": "not-written" })
   })
@@ -243,7 +255,10 @@ describe("code that a student has begun is not replaced", () => {
 })
 
 test("an import of a skipped project by its path is like one by its name", async () => {
-  const files = edited(solved(10, "machine.ts"), "machine.ts", ['"#01-kv-server"', '"../01-kv-server/kv.ts"'])
+  const files = edited({ ...skeleton(10), ...ofStudent(10) }, "machine.ts", [
+    '"#01-kv-server"',
+    '"../01-kv-server/kv.ts"',
+  ])
   const stage = stageOf("10")
   const subject = subjectOf(files, stage)
 
@@ -258,18 +273,17 @@ test("an import of a skipped project by its path is like one by its name", async
 
 describe("optional work does not make required tests fail", () => {
   test("an optional part that looks finished fails no required test", async () => {
-    const wrong = [/export function encode.*\n/, '$&  return Buffer.from("-no\\r\\n")\n'] as const
-    await expectResults(edited(solved(1), "resp.ts", wrong), {
+    await expectResults(overridden(solved(1), "resp.ts", 'export const encode = () => Buffer.from("-no\\r\\n")'), {
       "1e.1": "wrong-result",
       "1b.1": "passes",
     })
   })
 
   test("required code may use a method that only the student's optional part has", async () => {
-    const extended = edited(solved(1), "resp.ts", [/export class RespDecoder.*\n/, "$&  static ready() {}\n"])
-
+    const decoder = "export class RespDecoder extends solved.RespDecoder { static ready() {} }"
+    const extended = overridden({ ...solved(1), ...ofStudent(1) }, "resp.ts", decoder)
     const files = edited(extended, "server.ts", [
-      /export (async )?function startServer.*\n/,
+      /export async function startServer.*\n/,
       'import { RespDecoder } from "./optional/resp.ts"\n$&  RespDecoder.ready()\n',
     ])
 
@@ -277,12 +291,9 @@ describe("optional work does not make required tests fail", () => {
   })
 
   test("required code may pass the student's optional part an argument that the reference ignores", async () => {
-    const extended = edited(solved(9), "timers.ts", [
-      /stop\(\): void \{\n/,
-      "stop(only?: TimerName): void {\n    if (only) return this.#cancel[only]?.()\n",
-    ])
-
-    const files = edited(extended, "server.ts", [/ +this.#timers.start\(/, "    this.#timers.stop(name)\n$&"])
+    const timers = "export class TimerPair extends solved.TimerPair { stop(only) { if (!only) super.stop() } }"
+    const extended = overridden({ ...solved(9), ...ofStudent(9) }, "timers.ts", timers)
+    const files = edited(extended, "server.ts", ["    this.#timers.start(", "    this.#timers.stop(name)\n$&"])
 
     await expectResults(files, { "9b.5": "passes" })
   })
@@ -295,7 +306,5 @@ test("a tool builds on a project in another language, and says what it cannot us
   const { sourceRoot } = subjectOf({ ...skeletons, ...skeletonIn("go", stageOf("5")), ...bridge })
   const raft = await loadRaft({ sourceRoot, referenceProjects: [], fallbackScope: "all" })
 
-  expect(describeUnwritten(fallbacksFor(raft))).toContain(
-    "replication in project 5 is taken from the reference solution",
-  )
+  expect(describeUnwritten(fallbacksFor(raft))).toMatch(/\breplication\b.* go\b/)
 })

@@ -1,9 +1,10 @@
 /** Tests which failure a student is shown, and which line it points to. */
 import { describe, expect, test } from "vitest"
-import { parseStage } from "../../course/stages.ts"
+import { fullStage, parseStage } from "../../course/stages.ts"
 import { subjectFromFiles } from "../../test-runner/compile/code-source.ts"
-import { nextToFix, type TestOutcome, type SuiteOutcome } from "../../test-runner/run/outcome.ts"
+import { brokenRules, nextToFix, type TestOutcome, type SuiteOutcome } from "../../test-runner/run/outcome.ts"
 import { locationToFix } from "../../test-runner/diagnosis/location-to-fix.ts"
+import { withCitations } from "../../test-runner/suite/citations.ts"
 import { defaultTestOptions, type Failure } from "../../test-runner/suite/protocol.ts"
 
 const stage = parseStage("7")
@@ -34,6 +35,11 @@ describe("the failure that is shown", () => {
 
   test("a skipped test is never shown, even before the result that caused the skip has arrived", () => {
     expect(shownOf(testOf("7g.16", [23], { kind: "skipped", isCutShort: true }))).toBeUndefined()
+  })
+
+  test("a modified argument belongs to the step of its test, and not to that of its rule", () => {
+    const tests = [testOf("2a.1", [1], { kind: "mutated" }), testOf("2b.1", [6], {})]
+    expect(nextToFix({ stage: parseStage("2"), subject: "mine", tests })?.id).toBe("2a.1")
   })
 
   test("an earlier step of the page comes first", () => {
@@ -85,4 +91,15 @@ function lose(node) {
   ])("is only the step's file for %s", (_, failure) => {
     expect(locationOf(failure)).toEqual({ file })
   })
+})
+
+test("a failure that names a rule is about that rule, whichever its test cites", () => {
+  function rulesNamedBy(expected: string) {
+    const failure = withCitations({ kind: "wrong-result", summary: "", expected }, fullStage.n)
+    return brokenRules({ stage: fullStage, tests: [] }, testOf("11c.60", [11, 13], failure))
+  }
+
+  expect(rulesNamedBy("no change (rules 15 and 16)")).toEqual([15, 16])
+  expect(rulesNamedBy("a reply (project 5, rules 10)")).toEqual([11, 13])
+  expect(rulesNamedBy("8")).toEqual([11, 13])
 })

@@ -6,18 +6,19 @@ import { join } from "node:path"
 import { afterAll, expect, onTestFinished, test } from "vitest"
 import { optionalRules, isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
-import { folder, parseStage, stages, type Stage } from "../../course/stages.ts"
+import { folder, logStage, parseStage, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { editsIn } from "../../test-runner/compile/code-source.ts"
+import { editsIn, type CodeSource } from "../../test-runner/compile/code-source.ts"
 import { codeSourceOf } from "../../test-runner/bundle/load-mutants.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import { makeSkeletonRoot } from "../../teach/verify/jobs.ts"
-import { parseMutants, type Edit } from "../../test-runner/suite/mutants.ts"
+import { parseMutants } from "../../test-runner/suite/mutants.ts"
 import { detailsOf, type TestInfo } from "../../test-runner/suite/protocol.ts"
 import { onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
+import { editedStudentWork } from "../helpers/student-work.ts"
 
 const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
 
@@ -30,13 +31,14 @@ const mistakes = changesIn("tests/verification/student-mistakes.diff")
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
+const stageOf = (id: string): Stage => parseStage(String(parseInt(id, 10)))
+
 async function runTests(
   ids: readonly string[],
-  edits: readonly Edit[],
+  source: CodeSource,
   suiteRunner = runner,
 ): Promise<readonly TestOutcome[]> {
-  const stage = parseStage(String(parseInt(ids[0] ?? "", 10)))
-  return await suiteRunner.test(stage, codeSourceOf(stage, { edits }), {
+  return await suiteRunner.test(stageOf(ids[0] ?? ""), source, {
     sourceMaps: true,
     retries: "all",
     select: onlyTests(...ids),
@@ -45,7 +47,7 @@ async function runTests(
 }
 
 test.concurrent.each(mistakes)("$id: $description", async ({ id, description, edits }) => {
-  const [test] = await runTests([id], edits)
+  const [test] = await runTests([id], codeSourceOf(stageOf(id), { edits }))
   const { failure } = test ?? {}
   const details = failure ? detailsOf(failure).map(([, text]) => text) : []
   const report = [failure?.summary, ...details].join("\n")
@@ -56,16 +58,18 @@ test.concurrent.each(mistakes)("$id: $description", async ({ id, description, ed
   if (description.startsWith("`")) expect(failure?.scenario ?? failure?.event).toEqual(expect.any(String))
 })
 
-const lastIndexBody = "  return base.index + entries.length\n"
+const lastIndexBody = "  return log.base.index + log.entries.length\n"
+
+const logWith = (find: string, replace: string): CodeSource => editedStudentWork(logStage, [{ find, replace }])
 
 test.concurrent.each([
-  ["for (;;) void base", "`lastIndex` did not return within the time limit for infinite loops"],
+  ["for (;;) void log", "`lastIndex` did not return within the time limit for infinite loops"],
   ["process.exit(0)", "`lastIndex` tried to exit the process"],
   ['process.kill(process.pid, "SIGKILL")', "the process died while it was running your code"],
   // Test 4a.4 calls `entries`. It was not the first test in the process that died, so it runs again.
   ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
 ])("%s: only the tests that call the function fail", async (code, message) => {
-  const tests = await runTests(["4a.3", "4a.4"], [{ find: lastIndexBody, replace: code }])
+  const tests = await runTests(["4a.3", "4a.4"], logWith(lastIndexBody, code))
   expect(tests.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
 })
 
@@ -76,7 +80,7 @@ test.concurrent.each([
   { find: lastIndexBody, message: "the suite could not describe why" },
   { find: "export function lastIndex(", message: "your files do not load" },
 ])("a test gets a result even if describing its failure throws: $message", async ({ find, message }) => {
-  const [test] = await runTests(["4a.3"], [{ find, replace: throwsIndescribable + find }])
+  const [test] = await runTests(["4a.3"], logWith(find, throwsIndescribable + find))
   expect(test?.failure?.summary).toContain(message)
 })
 
@@ -86,8 +90,8 @@ test("a process in which a project left a timer is not reused for the next proje
   onTestFinished(() => freshRunner.close())
 
   const replace = "Array.prototype.map = () => []; setInterval(() => undefined, 1e9); return 7"
-  const first = await runTests(["4a.3"], [{ find: lastIndexBody, replace }], freshRunner)
-  const next = await runTests(["4a.4"], [], freshRunner)
+  const first = await runTests(["4a.3"], logWith(lastIndexBody, replace), freshRunner)
+  const next = await runTests(["4a.4"], editedStudentWork(logStage, []), freshRunner)
 
   expect(first.map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7"])
   expect(next.map(({ failure }) => failure?.summary)).toEqual([undefined])
@@ -103,7 +107,7 @@ test("interrupted code is retried in a new process", async () => {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600)
     lastIndex.isBroken = false\n${lastIndexBody}`
 
-  const [test] = await runTests(["4a.1"], [{ find: lastIndexBody, replace: sleeps }])
+  const [test] = await runTests(["4a.1"], logWith(lastIndexBody, sleeps))
 
   expect(test?.failure).toBeUndefined()
 })

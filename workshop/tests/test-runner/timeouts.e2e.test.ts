@@ -3,12 +3,12 @@ import { afterAll, expect, test } from "vitest"
 import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
-import { codeSourceOf } from "../../test-runner/bundle/load-mutants.ts"
 import { nextToFix } from "../../test-runner/run/outcome.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import { inRunningOrder } from "../../test-runner/test-session.ts"
 import { isUndecided } from "../../test-runner/suite/protocol.ts"
 import { onlyTests } from "../helpers/fixtures.ts"
+import { editedStudentWork } from "../helpers/student-work.ts"
 
 const runner = new SuiteRunner()
 afterAll(() => runner.close())
@@ -18,7 +18,7 @@ test("after a trigger that never stops firing, the other tests are left undecide
   const find = 'name: "replication",'
   const edits = [{ find, replace: `${find} triggers: { sendNewEntries: () => ({}) },` }]
 
-  const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
+  const tests = await runner.test(stage, editedStudentWork(stage, edits), {
     select: onlyTests("5c.1", "5c.2", "5b.3"),
     maxWastedMs: 0,
   })
@@ -32,13 +32,14 @@ test("an infinite loop in optional work leaves no required test and no other gro
   const find = "export function describe(node: RaftNode): string {\n"
   const edits = [{ file: "node.ts", find, replace: `${find}for (;;);\n` }]
 
-  const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
+  const tests = await runner.test(stage, editedStudentWork(stage, edits), {
     select: onlyTests("3a.11", "3b.1", "3c.1"),
     maxWastedMs: 0,
     config: { timeLimits: { computing: 400, waiting: 4000 } },
   })
 
-  expect(tests.map(({ failure }) => failure && isUndecided(failure))).toEqual([false, undefined, undefined])
+  expect(tests.map(({ failure }) => failure?.kind)).toEqual(["cpu-timeout", undefined, "not-written"])
+  expect(tests.filter(({ failure }) => isUndecided(failure))).toEqual([])
 })
 
 test("the required tests run before the optional ones, and a test of the engine alone before those of whole servers", async () => {

@@ -21,12 +21,15 @@ export class Spoilers {
   readonly #stage: Stage
   #rules: readonly Rule[]
 
-  constructor({ stage, subject }: TestSession, { only }: TestSelection) {
+  constructor(stage: Stage, rules: readonly Rule[]) {
     this.#stage = stage
+    this.#rules = rules
+  }
 
+  static of({ stage, subject }: TestSession, { only }: TestSelection): Spoilers {
     // Somebody who asks for a test by its id wants to see it.
     const namesTest = only.some((name) => name.includes("."))
-    this.#rules = subject.name === "mine" && !namesTest ? rulesToDiscover(stage) : []
+    return new Spoilers(stage, subject.name === "mine" && !namesTest ? rulesToDiscover(stage) : [])
   }
 
   /** Whether a test is about one of these rules, so that its title would give the rule away. */
@@ -41,7 +44,7 @@ export class Spoilers {
    * The rule that the run's first failure would give away, if that failure is an experiment's own, or a stub that the
    * experiment begins with. Any other failure is an ordinary mistake, which the student needs to see.
    */
-  inFirstFailure(record: RunRecord): Rule | undefined {
+  inFirstFailure(record: Pick<RunRecord, "next">): Rule | undefined {
     const first = firstFailure(record)
     if (!first) return undefined
 

@@ -19,7 +19,7 @@ export async function testOnce(
   listsTypeErrors: boolean,
 ): Promise<SuiteOutcome> {
   // A single run always shows the first failure, since the student has asked for it, but its list does not run ahead.
-  const spoilers = new Spoilers(session, selection)
+  const spoilers = Spoilers.of(session, selection)
   const record: RunRecord = new RunRecord(session, selection, (test) =>
     spoilers.includesUnreached(test, record.outcome),
   )

@@ -58,7 +58,7 @@ class Watcher {
   #fail: (thrown: unknown) => void = () => undefined
 
   constructor(session: TestSession, selection: TestSelection) {
-    this.#spoilers = new Spoilers(session, selection)
+    this.#spoilers = Spoilers.of(session, selection)
     this.#record = new RunRecord(session, selection)
   }
 

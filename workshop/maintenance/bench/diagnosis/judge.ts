@@ -57,7 +57,7 @@ export async function runRequiredTests(
 export async function runAsStudent(
   runner: SuiteRunner,
   stage: Stage,
-  work: PlantedWork,
+  work: Pick<PlantedWork, "subject">,
   isSelected: (test: TestInfo) => boolean,
 ): Promise<SuiteOutcome> {
   const source = codeSourceFor(work.subject, stage, "reference")

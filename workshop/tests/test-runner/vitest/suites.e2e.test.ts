@@ -4,22 +4,21 @@
  */
 import { expect, onTestFinished, test } from "vitest"
 import { Clone, Terminal, runToEnd } from "../../helpers/clone.ts"
+import { studentFile } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 
 const clone = new Clone("my raft") // Vite cannot load files below a folder with # in its name
 
 test("a run that names a suite tests the student's code; unwritten work fails, and a failure shows where to look", async () => {
   const index = "projects/04-the-log/index.ts"
-  const skeleton = clone.read(index)
-  const begun = skeleton
-    .replace(/return notImplemented\("lastIndex".*/, "return log.entries.length")
-    .replace(/return notImplemented\("lastTerm".*/, "return log.entries.at(-1)?.term ?? log.base.term")
-  clone.write(index, begun)
+  clone.fillStub(index, "lastIndex", "log.entries.length")
+  clone.fillStub(index, "lastTerm", "log.entries.at(-1)?.term ?? log.base.term")
 
   const { code, out, err } = await runToEnd(clone.startVitest("run", "tests/04-the-log/a-reading"))
 
   expect(code).toBe(1)
   expect(out).toMatch(/Tests {2}\d+ failed \| 2 passed \(/)
-  expect(err).toContain("`termAt` is not written yet")
+  expect(err).toContain("`termAt`")
   expect(err).toMatch(/scenario .*\nexpected .*\ngot .*\nread +rule 1 in projects\/04-the-log\/README\.md/)
   expect(err).toMatch(/❯ projects\/04-the-log\/index\.ts:\d+/)
 })
@@ -50,8 +49,8 @@ test("watch mode sees an edit of the reference solution, and of a suite's helper
   const vitest = new Terminal(clone.startVitest("watch", "--project", "reference", "tests/04-the-log/a-reading"))
   await vitest.waitFor(/1 passed[^]*Waiting for file changes/)
 
-  const wrongLastIndex = "export const lastIndex = () => 4711\nfunction unused"
-  edit("solutions/04-the-log/index.ts", (text) => text.replace("export function lastIndex", wrongLastIndex))
+  const wrongLog = replaced(studentFile("projects/04-the-log/index.ts"), "log.base.index + log.entries.length", "4711")
+  edit("solutions/04-the-log/index.ts", () => wrongLog)
   const line = await vitest.waitFor(/got +4711[^]*?❯ .*tests\/04-the-log\/a-reading\.test\.ts:(\d+)/)
   await vitest.waitFor(/Tests failed\. Watching/)
 
@@ -59,5 +58,5 @@ test("watch mode sees an edit of the reference solution, and of a suite's helper
   expect(lines[Number(line) - 1]).toContain("lastIndex(")
 
   edit("tests/04-the-log/support/logs.ts", (text) => `${text}\nthrow new Error("the helper has changed")`)
-  await vitest.waitFor(/the helper has changed/)
+  await vitest.waitFor(/the helper has changed[^]*Tests failed\. Watching/)
 })

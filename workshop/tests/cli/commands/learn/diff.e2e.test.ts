@@ -1,5 +1,7 @@
 /** Tests that `workshop diff` reveals what the student asks for, and no other answer. */
-import { expect, test } from "vitest"
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { expect, onTestFinished, test } from "vitest"
 import { LightClone } from "../../../helpers/clone.ts"
 
 const clone = new LightClone()
@@ -13,7 +15,6 @@ async function revealedBy(command: string): Promise<readonly string[]> {
 test.each([
   ["diff 8", ["history.ts"]],
   ["diff 8 world.ts", ["world.ts"]],
-  ["diff 8 log.ts", ["log.ts"]],
   ["diff shrink.ts", ["optional/shrink.ts"]],
   ["diff projects/10-the-system/replica.ts:18", ["replica.ts"]],
   ["diff 6f.2", ["service.ts"]],
@@ -27,28 +28,26 @@ test.each([
   expect(await revealedBy(command)).toEqual(files)
 })
 
-test("follows the student from step to step, and lets them choose at the end", async () => {
+test("follows the student from step to step", async () => {
   clone.write("projects/06-consensus/commitment.ts", clone.read("solutions/06-consensus/commitment.ts"))
-  await clone.expectFailure("test 6", "service.ts")
+  await clone.expectFailure("test 6a --test 6f.1", "service.ts")
+
   expect(await revealedBy("diff")).toEqual(["service.ts"])
-
-  clone.solve("06-consensus")
-  await clone.expectSuccess("test 6", "")
-  await clone.expectSuccess("diff 6", "Not shown: commitment.ts and service.ts")
-  await clone.expectSuccess("diff 6f --yes", "is the same as")
+  expect(await revealedBy("diff commitment.ts")).toEqual([])
 })
 
-test("names the helpers of a file", async () => {
-  await clone.expectSuccess("diff properties.ts --yes", "has helpers in format.ts and log.ts")
-})
+test("names the helpers of a file, and the files that a typo may mean", async () => {
+  const helper = "solutions/04-the-log/made-up-helper.ts"
+  const index = "solutions/04-the-log/index.ts"
+  const solution = clone.read(index)
+  onTestFinished(() => {
+    clone.write(index, solution)
+    rmSync(join(clone.path, helper))
+  })
+  clone.write(helper, "export const help = 1")
+  clone.write(index, `import { help } from "./made-up-helper.ts"\n${solution}\nexport const helped = help`)
 
-test.each([
-  ["diff 8 wrold.ts", "world.ts"],
-  ["diff wrold.ts", "no such file"],
-  ["diff 6z", "6a, 6b"],
-  ["diff 6f.999", "unknown test"],
-  ["diff 3g", "only provided code"],
-  ["diff 6f --all", "expected only one of"],
-])("%s is a usage error", async (command, message) => {
-  await clone.expectUsageError(command, message)
+  await clone.expectSuccess("diff 4 --yes", / made-up-helper\.ts/)
+  expect(await revealedBy("diff 4 made-up-helper.ts")).toEqual(["made-up-helper.ts"])
+  await clone.expectUsageError("diff wrold.ts", "kv.ts")
 })

@@ -1,48 +1,61 @@
-/** Tests what a student runs every day: the progress overview, `start`, `test`, `hint` and `blame`. */
-import { cpSync, existsSync, renameSync, rmSync, writeFileSync, readFileSync } from "node:fs"
+/**
+ * Follows students through their first days, with the real suites. `progress.slow.test.ts` has the cases that vary where
+ * the tools lead them, and `screens.slow.test.ts` has the wording.
+ */
+import { execFileSync } from "node:child_process"
+import { cpSync, existsSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
-import { root } from "../../../../lib/root.ts"
 import type { OutcomeJson } from "../../../../test-runner/run/outcome.ts"
 import { LightClone } from "../../../helpers/clone.ts"
 import { expectFailure, expectSuccess, expectUsageError } from "../../../helpers/run-here.ts"
+import { lineNumberOf } from "../../../helpers/text.ts"
 
 const clone = new LightClone()
-const queue = "projects/01-kv-server/queue.ts"
+const kv = "projects/01-kv-server/kv.ts"
 
-test("in a fresh clone, the progress overview lists all projects, with project 1 next", async () => {
-  const overview = /▶ 1 Key-value server day 0 · 2 .* 11 The rest of Raft later Your first step in project 1/
-  const out = await clone.expectSuccess("", overview)
+test("a beginner makes the usual mistakes in project 1, is led to each, and finishes it", async () => {
+  await expectSuccess("", /▶ 1 .* npx workshop test 1/, clone.inSubprocess)
+  await clone.expectFailure("test 1a", `${kv}:`)
 
-  const widths = out.split("\n").map((line) => line.length)
-  expect(Math.max(...widths)).toBeLessThanOrEqual(80)
+  // A missing brace is reported where it opens.
+  clone.copyStudentWork("01-kv-server")
+  clone.edit(kv, "integer(count) }\n    },\n", "integer(count) }\n")
+  await clone.expectFailure("test", `${kv}:${lineNumberOf(clone.read(kv), "DEL:")}`)
+
+  // A typo is explained by the type checker.
+  clone.copyStudentWork("01-kv-server")
+  clone.edit(kv, "result: ok", "result: okay")
+  await expectFailure("test 1a", "Cannot find name 'okay'", clone.inSubprocess)
+
+  // A wrong lookup gets its step's file, on the overview too, and the hint for its rule.
+  clone.copyStudentWork("01-kv-server")
+  clone.edit(kv, "bulk(read(state, key))", 'console.log("looking up", key) ?? bulk(state[key])')
+  await clone.expectFailure(`test ${kv} --test 1a`, /│ looking up .* ✘ 1a\.12 .* npx workshop test 1a\.12/)
+  await clone.expectSuccess("", kv)
+  await clone.expectSuccess("hint kv.ts", /1a\.12.*__proto__/)
+
+  clone.copyStudentWork("01-kv-server")
+  await clone.expectSuccess("test", "npx workshop start 2")
+  await clone.expectSuccess("", /✔ 1 .* ▶ 2 /)
 })
 
-test("the overview offers the introduction and the other route, and follows the route that is chosen", async () => {
-  await clone.expectSuccess("", /docs\/learn\/introduction\.md .* npx workshop start --route raft-first/)
-  await clone.expectSuccess("start --route raft-first", "Project 4 · The log")
-  await clone.expectSuccess(
-    "",
-    /Raft first ▶ 4 The log day 1 · 7 Leader election day 3 · 5 .* Your first step in project 4/,
-  )
-  await clone.expectSuccess("start --route whole", "Project 1 · Key-value server")
+test("on the route Raft first, project 7 runs on the student's project 5 once that has passed", async () => {
+  await clone.expectSuccess("start --route raft-first", "npx workshop book 4")
+  clone.copyStudentWork("07-leader-election")
+  clone.copyStudentWork("05-log-replication")
+
+  const sayOnce = 'if (!("hasRun" in lead)) console.log("my lead"), Object.assign(lead, { hasRun: true })\n'
+  clone.edit("projects/05-log-replication/index.ts", "  const nextIndex:", `${sayOnce}$&`)
+
+  expect(await clone.expectSuccess("test 7c.9", "✔ 7c.9")).not.toContain("my lead")
+  await clone.expectSuccess("test 5", "my lead")
+  await clone.expectSuccess("test 7c.9", "my lead")
 })
 
-test.each(["cluster", "search", "simulate"])("if no project has been started, %s runs nothing", async (command) => {
-  await clone.expectFailure(
-    command,
-    /^workshop: .*the reference solution would run instead.*--subject reference.*start \d+ $/,
-  )
-})
-
-test("start names the earlier projects that are needed, and warns only about those that are begun", async () => {
-  const notBegun = await clone.expectSuccess("start 7", "builds on the reference solution to projects 3 to 6.")
-  expect(notBegun).not.toContain("!")
-  expect((await clone.workshop("start", "4")).out).not.toContain("This project")
-
-  const log = "projects/04-the-log/index.ts"
-  clone.write(log, `${clone.read(log)}// begun\n`)
-  await clone.expectSuccess("start 7", /! This project uses your project 4, .*--on reference .* projects 3, 5 and 6\./)
+test("a student can begin at project 8, and is told how long their search took to find Figure 8", async () => {
+  clone.solve("08-testing")
+  await clone.expectSuccess("test 8d.6", /\d+ schedules/)
 })
 
 test("the reference solution passes and the skeleton fails; the JSON output is as documented", async () => {
@@ -57,7 +70,8 @@ test("the reference solution passes and the skeleton fails; the JSON output is a
   expect(passed).toMatchObject({ project: 2, subject: "reference", failed: 0, points: passed.maxPoints })
 
   // In tools such as `search`, unwritten functions fall back to the reference solution. In a suite, they must not.
-  const skeleton = await clone.inSubprocess("test", "5", "--on", "reference", "--test", "5a", "--json", "result.json")
+  const resultFile = join(clone.path, "result.json")
+  const skeleton = await clone.workshop("test", "5", "--on", "reference", "--test", "5a", "--json", resultFile)
   expect(skeleton.code).toBe(1)
 
   const failed = JSON.parse(clone.read("result.json")) as OutcomeJson
@@ -75,127 +89,53 @@ test("an unwritable folder is reported in one line", async () => {
     renameSync(kept, stateFolder)
   })
 
-  await expectFailure("test 4 --json -", /^workshop: .*needs write access to it $/, clone.inSubprocess)
+  const { code, err } = await clone.inSubprocess("test", "4", "--json", "-")
+
+  expect(code).toBe(1)
+  expect(err).toMatch(/^workshop: .*\n$/)
+  expect(err).toContain(`${stateFolder} `)
 })
 
-test("--test runs one group, and the progress overview counts its tests", async () => {
-  clone.solve("04-the-log")
-
-  await clone.expectSuccess("test 4 --test 4c", "3 of 3 tests pass")
-  await clone.expectSuccess("test 4d.2 --test 4c.1 --test 4c.2", "3 of 3 tests pass")
-  await clone.expectSuccess("test 1d.4 --subject reference", "1 of 1 test passes") // not "done"
-  await expectUsageError("run 11 --subject reference", "npx workshop run 11 --id", clone.inSubprocess)
-  await clone.expectSuccess("", /4 The log day 1 4 of \d+ tests/)
+test("a deleted project leads to reset", async () => {
+  rmSync(join(clone.path, "projects/04-the-log"), { recursive: true })
+  await expectUsageError("hint 4", "npx workshop reset 4", clone.inSubprocess)
 })
 
 test.each([1, 2, 11])("run %i prints its usage for --help, before anything is written", async (project) => {
   const { code, out, err } = await clone.inSubprocess("run", String(project), "--help")
 
   expect({ code, err }).toEqual({ code: 0, err: "" })
-  expect(out).toContain(`usage: npx workshop run ${project} `)
-  await expectUsageError(`run ${project} --subject reference --hlep`, "Unknown option", clone.inSubprocess)
+  expect(out).toContain(`npx workshop run ${project} `)
+  await expectUsageError(`run ${project} --subject reference --hlep`, "--hlep", clone.inSubprocess)
+})
+
+test("run says what a server needs, and names a begun function in whose place the reference runs", async () => {
+  await expectUsageError("run 11 --subject reference", "npx workshop run 11 --id", clone.inSubprocess)
+
+  clone.copyStudentWork("01-kv-server")
+  clone.edit(kv, "add(state, key, by),", 'notImplemented("apply", "1"),')
+  expect((await clone.inSubprocess("run", "docs/examples/01-three-copies.ts")).err).toContain("`apply`")
 })
 
 test("projects in another folder can be tested, regardless of that folder's package.json", async () => {
-  const other = join(clone.path, "other")
-  cpSync(join(clone.path, "projects"), join(other, "projects"), { recursive: true })
-  cpSync(join(root, "solutions/04-the-log"), join(other, "projects/04-the-log"), { recursive: true })
-  writeFileSync(join(other, "package.json"), "{ not json")
+  clone.solve("04-the-log")
+  cpSync(join(clone.path, "projects"), join(clone.path, "other/projects"), { recursive: true })
+  clone.restoreSkeletons()
+  clone.write("other/package.json", "{ not json")
 
-  await expectSuccess(`test 4 --subject other --test 4c.2`, "1 of 1 test passes", clone.inSubprocess)
+  await expectSuccess("test 4 --subject other --test 4c.2", "✔ 4c.2", clone.inSubprocess)
 })
 
-test("the student's own earlier projects are used by default, and the reference with --on reference; results show printed output and type errors", async () => {
-  const crossing = "projects/02-traffic-light/crossing.ts"
-  clone.solve("02-traffic-light")
-  clone.write(queue, "export class AsyncQueue {}\n")
+test("our workflows run until a student has written something or chosen a route", async () => {
+  const args = ["--import", "tsx", "workshop/maintenance/whose-repository.ts"]
+  const whose = (): string => execFileSync(process.execPath, args, { cwd: clone.path, encoding: "utf8" }).trim()
 
-  await clone.expectFailure(
-    "test 2 --test 2c.1",
-    "Anything you have not written in it is taken from the reference solution",
-  )
+  expect(whose()).toBe("isCourse=true")
 
-  const noisy = clone
-    .read(crossing)
-    .replace("  switch (event.type) {", '  const n: string = 1\n  console.log("looking")\n$&')
+  clone.copyStudentWork("01-kv-server")
+  expect(whose()).toBe("isCourse=false")
 
-  clone.write(crossing, noisy)
-  const shown =
-    /printed in 2a\.2[^:]*: │ looking .* 1 type error projects\/02-traffic-light\/crossing\.ts:\d+: Type 'number' is/
-
-  const out = await expectSuccess("test 2 --on reference --types", shown, clone.inSubprocess)
-  expect(out.match(/looking/g)?.length).toBeLessThan(100)
-  await clone.expectSuccess("", /Traffic light .*done.*, built on the reference/)
-
-  clone.write(crossing, `${noisy}\n// more\n`)
-  await clone.expectSuccess("", /Traffic light .*changed since/)
-})
-
-test("hints are shown one at a time", async () => {
-  await clone.expectSuccess("hint", /^Project \d+ · .* \(hint 1 of /)
-  await clone.expectSuccess("hint", /\(hint 2 of .* No failing test is on record/)
-})
-
-test("a hint is for the test that is named", async () => {
-  await clone.expectSuccess("hint 1a.16", /Whole numbers \(hint 1 of \d for 1a\.16\)/)
-  await expectUsageError("hint 1a.99", "unknown test or group", clone.inSubprocess)
-})
-
-test("diff and solution ask for confirmation", async () => {
-  // `kit.e2e.test.ts` covers `--yes`.
-  for (const command of ["diff", "solution"]) await clone.expectFailure(`${command} 4`, "use --yes")
-})
-
-/** Expects this verdict from `blame 2` on a finished project 2, while a file has a bug. */
-async function expectBlame(
-  bug: { file: string; find: string; replace: string },
-  output: string | RegExp,
-): Promise<void> {
-  const { file, find, replace } = bug
-  clone.solve("02-traffic-light")
-  const text = clone.read(file)
-  expect(text).toContain(find)
-
-  clone.write(file, text.replace(find, replace))
-  await clone.expectFailure("blame 2", output)
-  clone.write(file, text)
-}
-
-test("blame: unwritten functions are taken from the reference solution and cannot be at fault", async () => {
-  clone.solve("02-traffic-light")
-  await clone.expectSuccess("blame 2", "No bug found: project 2 passes.")
-})
-
-test("blame does not clear an earlier project if the reference solution has replaced a function that is begun", async () => {
-  const log = "projects/04-the-log/index.ts"
-  clone.solve("05-log-replication")
-  clone.write(log, clone.read(log).replace('return notImplemented("termAt"', "if (index < 0) return 7\n$&"))
-
-  await clone.expectFailure("blame 5", /not all tested\. Your `termAt` in projects\/04-the-log\/index\.ts/)
-})
-
-test("blame: a bug in the project itself is found", async () => {
-  const bug = {
-    file: "projects/02-traffic-light/optional/explore.ts",
-    find: "complete = false",
-    replace: "complete = true",
-  }
-  await expectBlame(bug, "The bug is in project 2 itself. The first failing test:")
-})
-
-test("blame finds a bug in an earlier project and the rule it breaks; if that project's own suite misses the bug, blame says so", async () => {
-  clone.write(queue, readFileSync(join(root, "solutions/01-kv-server/queue.ts"), "utf8"))
-
-  const deliversTwice = { file: queue, find: "else this.#items.push(item)", replace: "this.#items.push(item)" }
-  await expectBlame(deliversTwice, /The bug is in your project 1\..* Look at project 1, rules? \d+/)
-
-  const dropsButtons = {
-    file: queue,
-    find: "  push(item: T): void {",
-    replace: '$& if (/"button"/.test(JSON.stringify(item))) return',
-  }
-  await expectBlame(dropsButtons, "there is a gap in our suites")
-
-  const syntaxError = { file: queue, find: "export class", replace: "export const class" }
-  await expectBlame(syntaxError, "Look at project 1: its files do not load.")
+  clone.restoreSkeletons()
+  await clone.workshop("start", "--route", "raft-first")
+  expect(whose()).toBe("isCourse=false")
 })

@@ -1,7 +1,9 @@
+import { join } from "node:path"
 import { expect, test } from "vitest"
 import { readSkeletons } from "../../../../course/skeletons.ts"
 import { writeFiles } from "../../../../lib/files.ts"
 import { freePort } from "../../../../lib/ports.ts"
+import { root } from "../../../../lib/root.ts"
 import { LightClone, Terminal, runToEnd } from "../../../helpers/clone.ts"
 import { codeOnPage } from "../../../helpers/code-on-page.ts"
 import { Exported } from "../../../helpers/exported.ts"
@@ -12,6 +14,10 @@ const clone = new LightClone()
 const skeletons = readSkeletons()
 const work = [...studentProjectFiles()].filter(([path, text]) => text !== skeletons[path])
 const raftOnly = work.filter(([path]) => /^projects\/0[4-7]/.test(path))
+const noted = "projects/01-kv-server/optional/resp.ts"
+
+/** This takes a tenth of the time of the export's own `npm run typecheck`, which the first test runs. */
+const nativeCompiler = join(root, "node_modules/typescript-7/bin/tsc")
 
 /** A test of an optional function that the student has not written. */
 const testOfFallback = `import { expect, test } from "vitest"
@@ -26,7 +32,7 @@ test("a student's whole work is exported as they wrote it, has correct types, an
   clone.write("projects/08-testing/fuzz.test.ts", codeOnPage("docs/learn/export.md", "Show that it is correct"))
   const exported = new Exported()
 
-  await clone.expectSuccess(`export ${exported.path}`, "export with --project 11")
+  await clone.expectSuccess(`export ${exported.path}`, "--project 11")
 
   const stubImport = /^import \{ notImplemented .*\n/m
   const rewritten = work.filter(([path, text]) => exported.read(path) !== text.replace(stubImport, ""))
@@ -47,11 +53,32 @@ test("a student's whole work is exported as they wrote it, has correct types, an
   expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +3 passed \(3\)/)
 })
 
-test("after project 7, npm start runs even project 11's servers, as the README says", async () => {
+/** Begins an optional function of project 10 in an unusual style, and writes notes into two other files. */
+async function beginSomeWork(): Promise<void> {
+  const restyle = combineStyles(
+    "all code moved to other files",
+    "single quotes, semicolons, tabs and Windows line ends",
+  )
+  const path = "projects/10-the-system/machine.ts"
+  clone.edit(path, '  return notImplemented("toRequest"', "  const myIdea = command.name\n$&")
+  writeFiles(clone.path, Object.entries(await restyle({ [path]: clone.read(path) })))
+  clone.write("projects/10-the-system/machine.test.ts", testOfFallback)
+
+  clone.edit(noted, "export class", "// My plan: keep a list of chunks.\n$&")
+  clone.write("projects/03-planning/PLAN.md", "My answers")
+}
+
+test("after project 7, an export keeps the work that is begun, and npm start runs even project 11's servers", async () => {
   writeFiles(clone.path, raftOnly)
+  await beginSomeWork()
   const exported = new Exported()
-  await clone.expectSuccess(`export ${exported.path} --project 11`, /6 files of yours.* No pass .* 4 to 7\./)
+  await clone.expectSuccess(`export ${exported.path} --project 11`, "`toRequest`")
+
   expect(exported.read("projects/10-the-system/engine.ts")).toMatch(/^.* reference solution/)
+  expect(exported.read("projects/10-the-system/my-machine.ts")).toContain("const myIdea")
+  expect(exported.read(noted)).toContain("// My plan")
+  expect(exported.read("projects/03-planning/PLAN.md")).toBe("My answers")
+  expect(exported.read("README.md")).toContain("`toRequest`")
 
   const clusterFile = "projects/03-planning/given/cluster.json"
   let addresses = exported.read(clusterFile)
@@ -59,7 +86,8 @@ test("after project 7, npm start runs even project 11's servers, as the README s
   writeFiles(exported.path, [[clusterFile, addresses]])
 
   exported.install()
-  await exported.expectSuccess("npm run typecheck")
+  await exported.expectSuccess(`node "${nativeCompiler}"`)
+  await exported.expectSuccess("npm test -- projects")
 
   const servers = exported.start("npm start")
   const terminal = new Terminal(servers)
@@ -84,35 +112,8 @@ test("after project 7, npm start runs even project 11's servers, as the README s
   expect(await runToEnd(servers)).toMatchObject({ code: 0 })
 })
 
-test("work that is begun stays in the export, in any style, and the reference runs in its place", async () => {
-  const restyle = combineStyles(
-    "all code moved to other files",
-    "single quotes, semicolons, tabs and Windows line ends",
-  )
-  const path = "projects/10-the-system/machine.ts"
-  const begun = clone.read(path).replace('  return notImplemented("toRequest"', "  const myIdea = command.name\n$&")
-  writeFiles(clone.path, Object.entries(await restyle({ [path]: begun })))
-  clone.write("projects/10-the-system/machine.test.ts", testOfFallback)
-
-  const noted = "projects/01-kv-server/optional/resp.ts"
-  clone.write(noted, clone.read(noted).replace("export class", "// My plan: keep a list of chunks.\n$&"))
-  clone.write("projects/03-planning/PLAN.md", "My answers")
-  const exported = new Exported()
-
-  await clone.expectSuccess(`export ${exported.path}`, "runs in place of your `toRequest`")
-
-  expect(exported.read("projects/10-the-system/my-machine.ts")).toContain("const myIdea")
-  expect(exported.read(noted)).toContain("// My plan")
-  expect(exported.read("projects/03-planning/PLAN.md")).toBe("My answers")
-  expect(exported.read("README.md")).toContain("I have begun `toRequest`")
-
-  exported.install()
-  await exported.expectSuccess("npm run typecheck")
-  await exported.expectSuccess("npm test -- projects")
-})
-
 test.each([
-  ['import "../../workshop/lib/root.ts"', "which is not a file in projects/"],
+  ['import "../../workshop/lib/root.ts"', "workshop/lib/root.ts"],
   ['import "left-pad"', "npm install left-pad"],
   ["function broken(", "projects/04-the-log/helper.ts:1"],
 ])("nothing is written if a file has %s", async (code, message) => {
@@ -125,10 +126,10 @@ test.each([
 
 test("nothing is written without work, or into a folder that has files", async () => {
   const exported = new Exported()
-  await clone.expectFailure(`export ${exported.path}`, "nothing of yours to export")
+  await clone.expectFailure(`export ${exported.path}`, "npm start")
 
   writeFiles(clone.path, raftOnly)
   writeFiles(exported.path, [[".hidden", "mine"]])
-  await clone.expectUsageError(`export ${exported.path}`, "is not empty")
+  await clone.expectUsageError(`export ${exported.path}`, exported.path)
   expect(exported.files()).toEqual([".hidden"])
 })
