@@ -6,17 +6,31 @@ import { expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { carry } from "../../maintenance/carry/carry.ts"
+import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { allChanges, changesInDiff } from "../../teach/verify/changes.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { SharedClone } from "../helpers/clone.ts"
 import { makeFolder } from "../helpers/folder.ts"
+import { studentFile } from "../helpers/student-work.ts"
 
 const election = "solutions/07-leader-election/index.ts"
 const read = (sourceRoot: string, path: string): string => readFileSync(join(sourceRoot, path), "utf8")
 
-/** The variable that says whether a server may still vote, whatever its name is today. */
-const variableName = /const (\w+) =\s+\w+\.votedFor === null/.exec(read(root, election))?.[1] ?? ""
-const variable = new RegExp(`\\b${variableName}\\b`, "g")
+/** A student's project 7 takes the place of the solution, whose text may change. Its variable `free` gets renamed. */
+const original = studentFile("projects/07-leader-election/index.ts")
+const variable = /\bfree\b/g
+
+/** These bugs declare the variable, use it in a line of their own, and quote a line that uses it. */
+const bugs = `vote-twice [14] a
+-      const free = node.votedFor === null || node.votedFor === req.from
++      const free = true
+any-log [16] b
+-      const voteGranted = free && logIsOk(node, req)
++      const voteGranted = free
+silent [15] c
+-      if (!voteGranted) return { effects: [reply] }
++      if (!voteGranted) return { effects: free ? [reply] : [] }
+`
 
 /** Maps the id of each planted bug or variant to the text that it makes of `path`. */
 function editedTexts(sourceRoot: string, path: string): ReadonlyMap<string, string> {
@@ -35,21 +49,20 @@ async function prettify(text: string): Promise<string> {
   return await format(text, { ...config, parser: "babel-ts" })
 }
 
-test("project 7's planted bugs follow a rename, also when Prettier then breaks lines", async () => {
+test("planted bugs follow a rename, also when Prettier then breaks lines", async () => {
   const diff = "tests/07-leader-election/verification/bugs.diff"
-  const bugs = read(root, diff).split(/^(?=[a-z])/m)
-  const aboutVotes = bugs.filter((bug) => bug.search(variable) !== -1)
-  const sourceRoot = makeFolder({ [election]: read(root, election), [diff]: aboutVotes.join("") })
+  const solution = await prettify(original)
+  const sourceRoot = makeFolder({ [election]: solution, [diff]: bugs })
   const before = editedTexts(sourceRoot, election)
 
   const rename = (text: string): string =>
     text.replace(variable, "aNameThatIsSoLongThatPrettierHasToBreakTheLinesThatUseIt")
-  writeFileSync(join(sourceRoot, election), await prettify(rename(read(root, election))))
+  writeFileSync(join(sourceRoot, election), await prettify(rename(solution)))
   expect(() => editedTexts(sourceRoot, election)).toThrow(/bugs\.diff:\d+: [\w-]+ does not fit /)
 
-  const { rewritten, conflicts } = await carry(sourceRoot, (path) => read(root, path))
+  const { rewritten, conflicts } = await carry(sourceRoot, () => solution)
   expect(conflicts).toEqual([])
-  expect(rewritten.length).toBeGreaterThan(5)
+  expect(rewritten.length).toBe(3)
 
   const after = editedTexts(sourceRoot, election)
   expect([...after.keys()]).toEqual([...before.keys()])
@@ -59,7 +72,7 @@ test("project 7's planted bugs follow a rename, also when Prettier then breaks l
     expect(carried).toBe(expected)
   }
 
-  const secondRun = await carry(sourceRoot, (path) => read(root, path))
+  const secondRun = await carry(sourceRoot, () => solution)
   expect(secondRun).toEqual({ rewritten: [], conflicts: [] })
 })
 
@@ -139,9 +152,10 @@ test("a hunk that has only context lines is kept, and is a conflict if those lin
 const clone = new SharedClone()
 
 test("a stale bug is reported with its file and line, and not as the student's fault", async () => {
-  clone.write(election, clone.read(election).replace(variable, "renamedInATest"))
-  const named = /tests\/07-leader-election\/verification\/bugs\.diff:\d+: vote-twice does not fit solutions\/07/
+  const [edit = expect.fail()] = findBug("vote-twice").bug.edits
+  clone.write(election, clone.read(election).replace(edit.find, edit.find.replace("\n", " // tidied\n")))
+  const named = /tests\/07-leader-election\/verification\/bugs\.diff:\d+: vote-twice .* solutions\/07/
 
   expect(await clone.expectFailure("verify 7", named)).toMatch(/npm\s+run\s+carry/)
-  expect(await clone.expectUsageError("search --bug vote-twice", named)).not.toContain("your files")
+  expect(await clone.expectUsageError("search --bug vote-twice", named)).not.toContain("projects/07")
 })

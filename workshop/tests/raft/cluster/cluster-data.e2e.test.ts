@@ -8,16 +8,17 @@ import { freePort } from "../../../lib/ports.ts"
 import { withoutOperatorAdvice } from "../../../raft/cluster/student-data.ts"
 import { Clone, Terminal } from "../../helpers/clone.ts"
 import { freeClusterPort } from "../../helpers/cluster-port.ts"
+import { studentFile } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 
 const clone = new Clone()
-const reference = clone.read("solutions/11-the-rest-of-raft/storage.ts")
 const storage = "projects/11-the-rest-of-raft/storage.ts"
 
 beforeEach(() => clone.solve("11-the-rest-of-raft"))
 
-/** The reference storage, with another body for `openStorage`. That body can call the original as `open`. */
+/** The student's storage, with another body for `openStorage`. That body can call the original as `open`. */
 const storageWith = (body: string): string =>
-  `${reference.replace("export function openStorage(", "function open(")}
+  `${replaced(studentFile(storage), "export function openStorage(", "function open(")}
   export const openStorage: typeof open = (options) => { ${body} }`
 
 /** A storage that cannot read any files but its own. */
@@ -53,11 +54,12 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
   expect(failed).toContain("not yet")
   expect(failed.match(/--\w+/g)).toEqual(["--fresh"])
 
+  // A server that has no data wins term 2. With its data, it would go on to a later term.
   clone.write(storage, storageWith(ownFormat))
-  expect(await run(untilLeaderOrAdvice)).toMatch(/starting without data[^]*leader in term 2/)
-  expect(await run(untilLeaderOrAdvice, "--subject", "reference")).toMatch(/starting without data[^]*leader in term 2/)
-  expect(await run(untilLeaderOrAdvice)).toMatch(/starting without data[^]*leader in term 2/)
-  expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/starting without data|leader in term 2/)
+  expect(await run(untilLeaderOrAdvice)).toMatch(/leader in term 2/)
+  expect(await run(untilLeaderOrAdvice, "--subject", "reference")).toMatch(/leader in term 2/)
+  expect(await run(untilLeaderOrAdvice)).toMatch(/leader in term 2/)
+  expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/leader in term 2/)
 })
 
 test("if `run` cannot use data that other code wrote, it says so, and deletes nothing", async () => {

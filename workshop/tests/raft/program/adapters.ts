@@ -8,6 +8,7 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs"
 import { delimiter, join } from "node:path"
 import { expect, onTestFinished, type TestContext } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
+import type { Violation } from "../../../../projects/08-testing/contract.ts"
 import { commandIn } from "../../../languages/pipe/command.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { root } from "../../../lib/root.ts"
@@ -15,7 +16,7 @@ import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { applyEdits } from "../../../test-runner/suite/mutants.ts"
-import { expectExit, runInProcess } from "../../helpers/run-here.ts"
+import { exitCodes, expectExit, runInProcess } from "../../helpers/run-here.ts"
 import { isInstalled } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { unwrap } from "../../helpers/text.ts"
@@ -94,8 +95,11 @@ export function etcdAdapter({ skip }: TestContext, bug: string): string {
   return `PLANTED=${bug} "${buildEtcd(undefined)}"`
 }
 
-/** Opens the last scene that a command's output names, and checks that it ends with the same violation as the trace. */
-export async function expectSameInLab(choice: ProgramChoice, out: string): Promise<void> {
+/**
+ * Opens the last scene that a command's output names, and checks that it ends with the same violation as the trace.
+ * @returns that violation
+ */
+export async function expectSameInLab(choice: ProgramChoice, out: string): Promise<Violation> {
   const labCommands = [...out.matchAll(/workshop lab (\S+) --/g)]
   const [, sceneName = ""] = labCommands.at(-1) ?? []
   const scene = findScene(sceneName)
@@ -106,11 +110,37 @@ export async function expectSameInLab(choice: ProgramChoice, out: string): Promi
 
   const { replay } = await loadProgram(opened)
   const last = replay(scene).stepRecords.at(-1)
-  const violation = last?.broken ?? last?.brokenInvariant
+  const violation = last?.broken ?? last?.brokenInvariant ?? expect.fail(`the scene violates nothing:\n${out}`)
 
-  expect(violation?.property).toBe(scene.title)
-  expect(unwrap(out)).toContain(violation?.what)
+  expect(violation.property).toBe(scene.title)
+  expect(unwrap(out)).toContain(violation.what)
+  return violation
 }
+
+/**
+ * Runs a search that must find a violation of this property, which the lab must show too. A snapshot pins how the
+ * violation is described.
+ * @param property  a part of its name
+ * @returns what the search prints
+ */
+export async function expectFinding(program: string, words: string, property: string): Promise<string> {
+  const out = await runWithProgram(program, words, exitCodes.failure, "npx workshop lab ")
+  const violation = await expectSameInLab({ program }, out)
+
+  expect(violation.property).toContain(property)
+  expect(withoutFolders(`${violation.property}: ${violation.what}`)).toMatchSnapshot()
+  return out
+}
+
+/** Leaves out the adapter's temporary folder and its line numbers, for a snapshot. */
+const withoutFolders = (text: string): string => text.replaceAll(/\(at .*?(\w+\.py):\d+\)/g, "(at $1)")
+
+/** The numbered actions of a trace. */
+export const actionsIn = (out: string): string =>
+  withoutFolders(out.match(/^ *\d+\. .*/gm)?.join("\n") ?? expect.fail(out))
+
+/** The items of a verdict's list of what was not tested. */
+export const untestedIn = (out: string): readonly string[] => out.match(/(?<=^ {2}- ).*/gm) ?? expect.fail(out)
 
 /** The edits that give the Python Raft snapshots. */
 export const withSnapshots: readonly Edit[] = [

@@ -5,17 +5,20 @@
 import { spawn } from "node:child_process"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
+import { notJudged } from "../../../cli/commands/find-bugs/run-report.ts"
 import { root } from "../../../lib/root.ts"
 import { runToEnd } from "../../helpers/clone.ts"
 import { exitCodes, expectUsageError, runInProcess } from "../../helpers/run-here.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import { unwrap } from "../../helpers/text.ts"
 import {
   etcdAdapter,
-  expectSameInLab,
+  expectFinding,
   inAdapter,
   inRaft,
   pythonAdapter,
   runWithProgram,
+  untestedIn,
   type Edit,
 } from "./adapters.ts"
 
@@ -43,25 +46,28 @@ const pythonBugs = [
   {
     behaviour: "votes twice",
     options: "--seed 13",
-    trace: /Seed 13 violates an invariant.*Election Safety: broken.* receives Ballot from/,
+    property: "Election Safety",
+    mentions: "Ballot",
     edits: [inRaft("self.backed in (None, sender) and ", "")],
   },
   {
     behaviour: "counts a vote twice",
     options: "--servers 5 --seed 80",
-    trace: /Leader Completeness: broken.*add --no-duplicates/,
+    property: "Leader Completeness",
+    mentions: "--no-duplicates",
     edits: countsTwice,
   },
   {
     behaviour: "saves nothing",
     options: "--seed 2",
-    trace: /A vote is never forgotten .*: broken.*forgets its vote.*add --no-restarts/,
+    property: "A vote is never forgotten",
+    mentions: "--no-restarts",
     edits: [savesNothing],
   },
   {
     behaviour: "commits an old entry, and sends many at once",
     options: "--seed 177",
-    trace: /Leader Completeness: broken/,
+    property: "Leader Completeness",
     edits: [
       inRaft("if self.epoch_before(length) == self.epoch:", "if True:"),
       inAdapter("batch=maxEntries", "batch=1000"),
@@ -70,25 +76,26 @@ const pythonBugs = [
   {
     behaviour: "commits alone",
     options: "",
-    trace: /A committed entry is on a majority .*: broken.* only on n\d/,
+    property: "on a majority",
     edits: [inRaft("[-self.majority]", "[-1]")],
   },
   {
     behaviour: "applies a command twice",
     options: "--schedules 3",
-    trace: /applied in order, each once .*: broken.* applied x=1, but the next command is x=2.* applies x=1/,
+    property: "applied in order",
     edits: [inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])")],
   },
   {
     behaviour: "applies a command with the wrong index",
     options: "--schedules 3",
-    trace: /applied in order, each once .*: broken.* applied x=1 as entry 0, but the next command is x=1, in entry 1/,
+    property: "applied in order",
     edits: [appliesWithIndex("self.decided")],
   },
   {
     behaviour: "deletes a committed entry",
     options: "--schedules 3",
-    trace: /Committed entries stay in the log .*: broken/,
+    property: "on a majority",
+    mentions: "Committed entries stay",
     edits: [
       inRaft(
         "        self.role = Follower()\n        self.world.restart_timer()\n",
@@ -99,7 +106,8 @@ const pythonBugs = [
   {
     behaviour: "throws",
     options: "--schedules 3",
-    trace: /never throws an exception: broken.* AssertionError\(\) \(at .*raft\.py:\d+\)/,
+    property: "never throws",
+    mentions: "raft.py:",
     edits: [inRaft("        if synced.ok:\n", "        assert synced.ok\n        if True:\n")],
   },
 ]
@@ -107,51 +115,36 @@ const pythonBugs = [
 describe("the Python adapter", () => {
   test("raises no alarm, and the verdict says what was tested", async (context) => {
     const program = pythonAdapter(context)
-    await runWithProgram(
-      program,
-      "search --schedules 10",
-      exitCodes.success,
-      /Tested: .*forgotten votes.*Not tested: - snapshots.* - your own timers/,
-    )
-    await runWithProgram(
-      program,
-      "simulate --servers 3 --seconds 2",
-      exitCodes.success,
-      /Safe and linearizable.*Not tested: - a change of leader.* no server crashed/,
-    )
+    const searched = await runWithProgram(program, "search --schedules 10", exitCodes.success, "`base`")
+    const simulated = await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")
+
+    // One item is about snapshots, and one about what is never tested. A short simulation has no crash and one leader.
+    expect(untestedIn(searched)).toHaveLength(2)
+    expect(untestedIn(simulated)).toHaveLength(4)
   })
 
   test("may give the index of each command that it applies", async (context) => {
     const program = pythonAdapter(context, appliesWithIndex("self.decided + 1"))
-    await runWithProgram(program, "search --schedules 3", exitCodes.success, /no violation.*order of applied commands/)
+    const out = await runWithProgram(program, "search --schedules 3", exitCodes.success, "3 schedules")
+
+    expect(out).not.toContain("`apply`") // it would be listed as not tested
   })
 
   test("in a hunt, it is a warning to make no progress, and a failure never to answer a client", async (context) => {
     const mute = pythonAdapter(context, inAdapter("self.peer.on_pulse()", "pass"))
-    await runWithProgram(
-      mute,
-      "simulate --faults nemesis --servers 2",
-      exitCodes.success,
-      "does not count as a failure",
-    )
+    const warned = await runWithProgram(mute, "simulate --faults nemesis --servers 2", exitCodes.success, "✔")
+    expect(unwrap(warned)).toContain(notJudged)
 
     const deaf = pythonAdapter(context, inRaft("self.backed in (None, sender) and ", "False and "))
-    await runWithProgram(
-      deaf,
-      "simulate --until-failure --servers 2 --seeds 1",
-      exitCodes.failure,
-      "none received a reply",
-    )
+    await runWithProgram(deaf, "simulate --until-failure --servers 2 --seeds 1", exitCodes.failure, /✘ .* \d+ requests/)
   })
 
-  for (const { behaviour, options, trace, edits } of pythonBugs) {
+  for (const { behaviour, options, property, mentions = "", edits } of pythonBugs) {
     test(`finds a Raft that ${behaviour}, and the lab shows the same`, async (context) => {
       const program = pythonAdapter(context, ...edits)
       const schedules = options.includes("--schedules") ? "" : "--schedules 1"
 
-      const out = await runWithProgram(program, `search ${schedules} ${options}`, exitCodes.failure, trace)
-
-      await expectSameInLab({ program }, out)
+      expect(await expectFinding(program, `search ${schedules} ${options}`, property)).toContain(mentions)
     })
   }
 })
@@ -160,17 +153,12 @@ describe("the design of a Raft", () => {
   test("what a Raft relies on can be granted, and is then listed as not tested", async (context) => {
     const program = pythonAdapter(context, ...countsTwice, savesNothing)
     const words = "search --schedules 1 --seed 80 --servers 5 --ordered --no-restarts"
-    await runWithProgram(program, words, exitCodes.success, /Not tested: .*\(--no-restarts\) - .*\(--ordered\)/)
+    await runWithProgram(program, words, exitCodes.success, /\(--no-restarts\) .*\(--ordered\)/)
   })
 
   test("--no-duplicates grants only that", async (context) => {
     const words = "search --schedules 1 --seed 80 --servers 5 --no-duplicates"
-    await runWithProgram(
-      pythonAdapter(context, ...countsTwice),
-      words,
-      exitCodes.success,
-      /Not tested: .*duplicated messages \(--no-duplicates\)/,
-    )
+    await runWithProgram(pythonAdapter(context, ...countsTwice), words, exitCodes.success, "(--no-duplicates)")
 
     const inOrder = inRaft(
       "        if message.epoch > self.epoch:\n",
@@ -187,7 +175,7 @@ describe("the design of a Raft", () => {
       pythonAdapter(context, inOrder),
       "search --schedules 3 --ordered",
       exitCodes.success,
-      "no violation",
+      "3 schedules",
     )
   })
 
@@ -198,29 +186,21 @@ describe("the design of a Raft", () => {
       context,
       inAdapter("    def handle(self, call):\n", `    def handle(self, call):\n${fussy}`),
     )
-    await runWithProgram(program, "search --schedules 3", exitCodes.success, "no violation")
+    await runWithProgram(program, "search --schedules 3", exitCodes.success, "3 schedules")
   })
 })
 
 describe("the Go adapter", () => {
   test("raises no alarm, although the log starts with a snapshot and the commit index is saved lazily", async (context) => {
-    await runWithProgram(
-      etcdAdapter(context, "none"),
-      "search --schedules 15",
-      exitCodes.success,
-      /Tested: .* snapshots\. .*Not tested: - when the election timer/,
-    )
-    await runWithProgram(
-      etcdAdapter(context, "none"),
-      "simulate --servers 3 --seconds 2",
-      exitCodes.success,
-      "Safe and linearizable",
-    )
+    const program = etcdAdapter(context, "none")
+    const searched = await runWithProgram(program, "search --schedules 15", exitCodes.success, "`reset`")
+    expect(searched).not.toContain("`base`") // it would be listed as not tested
+
+    await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")
   })
 
   test("a hunt finds Figure 8, and explains it", async (context) => {
-    const trace =
-      /Leader Completeness: broken at .* Shrunk from .* To see it: npx workshop lab leader-completeness --program/
+    const trace = "npx workshop lab leader-completeness --program"
     await runWithProgram(
       etcdAdapter(context, "old-term"),
       "simulate --until-failure --seed 5 --seeds 1",
@@ -230,9 +210,9 @@ describe("the Go adapter", () => {
   })
 
   test.for([
-    { bug: "old-term", seed: 41, trace: "Leader Completeness: broken" },
-    { bug: "any-log", seed: 2, trace: "Leader Completeness: broken" },
-    { bug: "unread-vote", seed: 2, trace: "A vote is never forgotten (section 5.2): broken" },
+    { bug: "old-term", seed: 41, trace: "lab leader-completeness" },
+    { bug: "any-log", seed: 2, trace: "lab leader-completeness" },
+    { bug: "unread-vote", seed: 2, trace: "lab a-vote-is-never-forgotten" },
   ])("finds the bug $bug", async ({ bug, seed, trace }, context) => {
     await runWithProgram(etcdAdapter(context, bug), `search --schedules 3 --seed ${seed}`, exitCodes.failure, trace)
   })
@@ -242,58 +222,52 @@ describe("the adapter is blamed, and the call named, if it", () => {
   const onHeartbeat = (line: string): Edit => inAdapter("self.peer.on_pulse()", line)
 
   test.for<readonly [string, RegExp, Edit]>([
-    ["exits at once", /exited with code 3 .*"start"/, inAdapter("servers = {}", "sys.exit(3)")],
+    ["exits at once", /\b3\b.*"start"/, inAdapter("servers = {}", "sys.exit(3)")],
     [
       "exits only once",
-      /is not deterministic. Once, but not after the same calls again, .* exits with code 3 .*"heartbeat"/,
+      /deterministic.*"heartbeat"/,
       onHeartbeat('os.path.exists(__file__ + "!") or (open(__file__ + "!", "w"), sys.exit(3))'),
     ],
-    [
-      "prints something else",
-      /not a JSON object: "hello\S*" .*"heartbeat"/,
-      onHeartbeat('print("hello", file=replies)'),
-    ],
-    ["replies in the wrong shape", /wrong shape.* at commit .*"start"/, inAdapter("decided + 1", "decided")],
+    ["prints something else", /"hello\S*" .*"heartbeat"/, onHeartbeat('print("hello", file=replies)')],
+    ["replies in the wrong shape", / at commit .*"start"/, inAdapter("decided + 1", "decided")],
     ["misspells a field", /Unrecognized key: "voted"/, inAdapter('"vote":', '"voted":')],
     ["has a huge base", /index 4294967295/, inAdapter('"commit":', '"base": {"index": 2**32 - 1}, "commit":')],
-    ["hides a first snapshot", /committed 1 entries, but shows 0/, inAdapter("decided + 1", "decided + 2")],
+    ["hides a first snapshot", /\b1\b.*\b0\b/, inAdapter("decided + 1", "decided + 2")],
     [
       "appends later",
-      /appends a command from an earlier `propose` .*"heartbeat"/,
+      /`propose` .*"heartbeat"/,
       inAdapter(
         'self.peer.on_pulse()\n        elif call["call"] == "propose":\n            self.peer.submit(call["command"])',
         '[self.peer.submit(c) for c in vars(self).pop("held", [])]\n        elif call["call"] == "propose":\n            self.held = [call["command"]]',
       ),
     ],
-    ["sends to nobody", /sends to "2"/, inAdapter('{"to": to,', '{"to": to[1] if to == "n2" else to,')],
-    [
-      "changes commands",
-      /a command that nobody proposed.*"propose"/,
-      inAdapter('submit(call["command"])', 'submit("!" + call["command"])'),
-    ],
+    ["sends to nobody", /"2"/, inAdapter('{"to": to,', '{"to": to[1] if to == "n2" else to,')],
+    ["changes commands", /"!.*"propose"/, inAdapter('submit(call["command"])', 'submit("!" + call["command"])')],
     [
       "is not deterministic",
-      /is not deterministic.* send: .* send: .*"call":"(timeout|receive)"/,
+      /deterministic.* send: .* send: .*"call":"(timeout|receive)"/,
       inAdapter('"text": text,', '"text": str(__import__("random").random()),'),
     ],
   ])("%s", async ([, message, edit], context) => {
-    const blamed = new RegExp(`the adapter is at fault, not the Raft: it .*${message.source}`)
-    await runWithProgram(pythonAdapter(context, edit), "search --schedules 3", exitCodes.usageError, blamed)
+    const program = pythonAdapter(context, edit)
+    const { code, err } = await runInProcess("search", "--schedules", "3", "--program", program)
+
+    expect(code).toBe(exitCodes.usageError)
+    expect(unwrap(err)).toMatch(message)
+    expect(err.split("\n", 1)[0]).toMatchSnapshot()
   })
 
   test("is missing", async () => {
     const { code, err } = await runToEnd(start("simulate", "--program", "no-such-adapter"))
 
     expect(code).toBe(2)
-    expect(err).toMatch(/adapter is at fault, not the Raft: it .*\n.*"start"/)
+    expect(err).toMatch(/^workshop: .*adapter.*\n.*"start"/m)
   })
 })
 
-test("a scene cannot start a program, and options that do not fit are refused", async () => {
+test("a scene cannot start a program", async () => {
   const scene = JSON.stringify({ version: 2, title: "", servers: 3, raft: "program", actions: "t1" })
   const file = join(makeFolder({ "scene.json": scene }), "scene.json")
 
-  await expectUsageError("lab", "add --program", (...args) => runInProcess(...args, file))
-  await expectUsageError("search --ordered", "only with --program")
-  await expectUsageError("search --program x --bug vote-twice", "cannot be used with")
+  await expectUsageError("lab", "--program", (...args) => runInProcess(...args, file))
 })

@@ -55,9 +55,7 @@ describe("the pipe", () => {
     const program = openProgram({ program: `"${process.execPath}" "${writeScript()}"` }, { start: 60, reply: 0.1 })
     onTestFinished(() => program?.close())
 
-    expect(() => program?.raft.initialNode("n1", ["n1"])).toThrow(
-      /at fault, not the Raft: it did not reply.*\n.*"start"/,
-    )
+    expect(() => program?.raft.initialNode("n1", ["n1"])).toThrow(/adapter.*\n.*"start"/)
   })
 
   test("nothing is left running when the workshop is killed", async ({ skip }) => {

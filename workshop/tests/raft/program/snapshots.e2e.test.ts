@@ -4,11 +4,13 @@
  */
 import { expect, test } from "vitest"
 import {
-  expectSameInLab,
+  actionsIn,
+  expectFinding,
   inAdapter,
   inRaft,
   pythonAdapter,
   runWithProgram,
+  untestedIn,
   withSnapshots,
   type Edit,
 } from "./adapters.ts"
@@ -22,26 +24,25 @@ const bugs = [
   {
     behaviour: "installs an older snapshot over newer state",
     seed: 13,
-    trace:
-      /never goes back .*: broken.* is asked to take a snapshot.* receives Image .* lets its commit index fall from/,
+    property: "never goes back",
     edits: [inCompacting("if image.length > self.decided + 1:", "if True:")],
   },
   {
     behaviour: "keeps a log that conflicts with a snapshot",
     seed: 17,
-    trace: /keeps the entries after that one.* \| \(2\) 1 follower/,
+    property: "Entries after a snapshot",
     edits: [inCompacting(conflicts, "if False:")],
   },
   {
     behaviour: "deletes a log that agrees with a snapshot",
     seed: 59,
-    trace: /deletes the entries after it/,
+    property: "Entries after a snapshot",
     edits: [inCompacting(conflicts, "if True:")],
   },
   {
     behaviour: "does not restore its state machine after a restart",
     seed: 2,
-    trace: /which only its snapshot has.* crashes and restarts/,
+    property: "applied in order",
     edits: [
       inCompacting(
         'stored["image"])\n            self.restore()',
@@ -52,25 +53,25 @@ const bugs = [
   {
     behaviour: "saves a snapshot without its contents",
     seed: 2,
-    trace: /It holds no commands, but .* have x=1/,
+    property: "A snapshot stands for",
     edits: [savesNoCommands],
   },
   {
     behaviour: "sends its current state as an older snapshot",
     seed: 2,
-    trace: /It holds x=1, x=2.*, but the committed entries up to/,
+    property: "A snapshot stands for",
     edits: [inCompacting("Image(self.epoch, *self.image)", "Image(self.epoch, *self.image[:2], self.commands)")],
   },
   {
     behaviour: "gives a snapshot the current term",
     seed: 1,
-    trace: /but the committed entry \d is from term 1.* n1 \| \(3\)/,
+    property: "A snapshot stands for",
     edits: [inCompacting("self.epoch_before(self.decided + 1), self.commands", "self.epoch, self.commands")],
   },
   {
     behaviour: "discards entries that are not committed",
     seed: 2,
-    trace: /but no server has committed entry/,
+    property: "A snapshot stands for",
     edits: [
       inCompacting(
         "self.discard(self.decided + 1, self.epoch_before(self.decided + 1)",
@@ -81,19 +82,17 @@ const bugs = [
   {
     behaviour: "votes as if a log that is all in a snapshot were empty",
     seed: 18,
-    trace: /Leader Completeness: broken.* is asked to take a snapshot/,
+    property: "Leader Completeness",
     edits: [
       inRaft("ballot.newest >= self.newest()", "(len(self.history) == self.base or ballot.newest >= self.newest())"),
     ],
   },
 ]
 
-for (const { behaviour, seed, trace, edits } of bugs) {
+for (const { behaviour, seed, property, edits } of bugs) {
   test(`finds a Raft that ${behaviour}, and the lab shows the same`, async (context) => {
     const program = pythonAdapter(context, ...withSnapshots, ...edits)
-    const out = await runWithProgram(program, `search --schedules 1 --seed ${seed}`, exitCodes.failure, trace)
-
-    await expectSameInLab({ program }, out)
+    await expectFinding(program, `search --schedules 1 --seed ${seed}`, property)
   })
 }
 
@@ -102,12 +101,10 @@ test("a search names each invariant that it saw broken, and puts a forgotten vot
   const program = pythonAdapter(context, ...withSnapshots, inCompacting(conflicts, "if False:"), savesNoVote)
   const search = "search --seed 17 --schedules 4"
 
-  const trace =
-    /violates an invariant\. Entries after a .* violates an invariant\. A vote is .* A vote is never forgotten [^:]*: broken/
-  const out = await runWithProgram(program, search, exitCodes.failure, trace)
-  await expectSameInLab({ program }, out)
+  const out = await expectFinding(program, search, "A vote is never forgotten")
+  expect(out).toMatch(/^! .*Entries after a [^]*^! .*A vote is /m)
 
-  const list = /2 findings .* 1\. A vote is never forgotten .* 2\. Entries after a snapshot/
+  const list = / 1\. A vote is never forgotten .* 2\. Entries after a snapshot/
   await runWithProgram(program, `${search} --keep-going`, exitCodes.failure, list)
 })
 
@@ -116,17 +113,17 @@ test("a correct Raft raises no alarm, even if it gives no term and no index", as
     pythonAdapter(context, ...withSnapshots),
     "search --schedules 8",
     exitCodes.success,
-    /Tested: .* snapshots\./,
+    "8 schedules",
   )
 
-  expect(out).not.toMatch(/(sending|saving) snapshots/)
+  expect(untestedIn(out).filter((item) => item.includes("snapshot"))).toEqual([])
 
   const terse = [inCompacting(', "term": peer.epoch_before(peer.base)', ""), inCompacting('"index": length, ', "")]
   await runWithProgram(
     pythonAdapter(context, ...withSnapshots, ...terse),
     "search --schedules 5",
     exitCodes.success,
-    "no violation",
+    "5 schedules",
   )
 })
 
@@ -167,12 +164,15 @@ const busyServers = [
 for (const { behaviour, servers, edits } of busyServers) {
   test(`no alarm for a server that ${behaviour} in the call in which it compacts`, async (context) => {
     const program = pythonAdapter(context, ...withSnapshots, compactsAtOnce, ...edits)
-    await runWithProgram(program, `search --schedules 6 --servers ${servers}`, exitCodes.success, "no violation")
+    await runWithProgram(program, `search --schedules 6 --servers ${servers}`, exitCodes.success, "6 schedules")
   })
 }
 
 test("simulate asks for snapshots too, and a hunt's trace has them", async (context) => {
   const program = pythonAdapter(context, ...withSnapshots, savesNoCommands)
-  const trace = /A snapshot stands for .* Shrunk from .* is asked to take a snapshot/
-  await runWithProgram(program, "simulate --faults nemesis --servers 3 --seed 3", exitCodes.failure, trace)
+  const words = "simulate --faults nemesis --servers 3 --seed 3"
+  const trace = actionsIn(await runWithProgram(program, words, exitCodes.failure, "npx workshop lab a-snapshot-stands-for"))
+
+  expect(trace).toContain("snapshot")
+  expect(trace).toMatchSnapshot()
 })

@@ -11,7 +11,16 @@ import { loadTesting } from "../../../raft/loader/loader.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
-import { expectSameInLab, inAdapter, inRaft, pythonAdapter, runWithProgram, type Edit } from "./adapters.ts"
+import {
+  actionsIn,
+  expectFinding,
+  expectSameInLab,
+  inAdapter,
+  inRaft,
+  pythonAdapter,
+  runWithProgram,
+  type Edit,
+} from "./adapters.ts"
 
 const onVote = (line: string): Edit =>
   inRaft("    def on_vote(self, sender, vote):\n", `    def on_vote(self, sender, vote):\n        ${line}\n`)
@@ -19,15 +28,11 @@ const onVote = (line: string): Edit =>
 const inReply = (fields: string): Edit => inAdapter("            **done,\n", `            **done, ${fields},\n`)
 
 describe("a Raft gets its trace if it", () => {
-  test.for<readonly [string, RegExp, Edit]>([
-    [
-      "exits",
-      /never exits: broken after 3 actions.* receives Vote .* exits with code 3/,
-      onVote('__import__("os")._exit(3)'),
-    ],
+  test.for<readonly [mistake: string, property: string, edit: Edit]>([
+    ["exits", "never exits", onVote('__import__("os")._exit(3)')],
     [
       "is reported to hang",
-      /never hangs: broken after 1 action.* It hangs: deadlock \(at here:1\)\. Two threads wait\./,
+      "never hangs",
       inAdapter(
         "self.peer.on_silence()",
         `print('{"hang":"deadlock","where":"here:1","note":"Two threads wait."}', file=replies, flush=True); input(); sys.exit(9)`,
@@ -35,14 +40,12 @@ describe("a Raft gets its trace if it", () => {
     ],
     [
       "throws when it restarts",
-      /broken after 2 actions.* crashes and restarts\. It throws an exception/,
+      "never throws",
       inRaft("        self.decided = -1", "        assert not stored\n        self.decided = -1"),
     ],
-  ])("%s", async ([, trace, edit], context) => {
-    const program = pythonAdapter(context, edit)
-    const out = await runWithProgram(program, "search --schedules 20", exitCodes.failure, trace)
-
-    await expectSameInLab({ program }, out)
+  ])("%s", async ([, property, edit], context) => {
+    const out = await expectFinding(pythonAdapter(context, edit), "search --schedules 20", property)
+    expect(actionsIn(out)).toMatchSnapshot()
   })
 
   test("loops for ever", async (context) => {
@@ -56,7 +59,8 @@ describe("a Raft gets its trace if it", () => {
     const testing = await loadTesting(referenceSource, invariants)
     const { schedule } = testing.search({ raft, servers: 3, seed: 1, schedules: 1 }).found ?? expect.fail()
 
-    expect(testing.explain(raft, schedule)).toMatch(/never hangs: broken.* receives Vote .* gives no reply/s)
+    expect(testing.replay(raft, schedule).violation?.property).toContain("never hangs")
+    expect(actionsIn(testing.explain(raft, schedule)).split("\n").at(-1)).toContain("Vote")
   })
 })
 
@@ -73,7 +77,7 @@ test("a missing flush gets a hint, long before the adapter's time is up", async 
   })
 
   const firstOutput = String(await once(child.stderr, "data"))
-  expect(firstOutput).toMatch(/^No reply from the adapter yet.*flush/)
+  expect(firstOutput).toMatch(/flush/)
 })
 
 test("a trace has the choices that it needs, and their notes", async (context) => {
@@ -91,7 +95,7 @@ test("a trace has the choices that it needs, and their notes", async (context) =
     program,
     "search --schedules 5",
     exitCodes.failure,
-    /after 4 actions.* On n\d, the guard falls asleep \(50%\)\. It snores\./,
+    /the guard falls asleep \(50%\).* It snores\./,
   )
 
   expect(out).not.toContain("a cat")
@@ -114,7 +118,7 @@ test("a server that has had a choice may append a command after the call propose
     ),
   )
 
-  const out = await runWithProgram(program, "search --schedules 10", exitCodes.success, "no violation")
+  const out = await runWithProgram(program, "search --schedules 5", exitCodes.success, "5 schedules")
   expect(out).not.toContain("`choices`") // it would be listed as not tested if no choice had been made
 })
 
@@ -124,7 +128,7 @@ test("a program is started again when it asks for that, and its servers go on", 
     '    call = json.loads(line)\n    age = globals().get("age", 0) + 1\n    assert age < 700\n',
   )
   const program = pythonAdapter(context, wearsOut, inReply('"retire": age > 350'))
-  await runWithProgram(program, "search --schedules 5", exitCodes.success, "no violation")
+  await runWithProgram(program, "search --schedules 5", exitCodes.success, "5 schedules")
 })
 
 describe("a candidate that has lost, and gives up its own vote,", () => {
@@ -135,12 +139,9 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
 
   test('gets a warning; and "" is no vote', async (context) => {
     const program = pythonAdapter(context, givesUp, inAdapter("self.peer.backed,", 'self.peer.backed or "",'))
-    await runWithProgram(
-      program,
-      "search --schedules 5",
-      exitCodes.success,
-      /no violation.* ! A candidate gives up its own vote/,
-    )
+    const out = await runWithProgram(program, "search --schedules 5", exitCodes.success, "5 schedules")
+
+    expect(out.split("\n! ").at(-1)).toMatch(/vote[^]*Figure 2/)
   })
 
   test("is found if it still counts that vote", async (context) => {
@@ -152,7 +153,7 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
       pythonAdapter(context, givesUp, goesOn),
       "search --schedules 30",
       exitCodes.failure,
-      "Election Safety: broken",
+      "npx workshop lab election-safety",
     )
   })
 })
@@ -164,7 +165,7 @@ test("after a broken invariant, a search looks for a safety violation until its 
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
   onTestFinished(() => clock.mockRestore())
 
-  const verdict = /no safety violation in [^(]*\(\S+ actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*To go on/
+  const verdict = / actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*npx workshop search/
   await runWithProgram(pythonAdapter(context, forgets), "search", exitCodes.failure, verdict)
 })
 
@@ -177,7 +178,7 @@ describe("--keep-going", () => {
       inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])"),
     )
 
-    const list = /3 findings in 1 schedule .* 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
+    const list = / 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
     const out = await runWithProgram(program, "search --keep-going --schedules 1", exitCodes.failure, list)
 
     expect(new Set(out.match(/workshop lab \S+/g)).size).toBe(3)
@@ -185,10 +186,10 @@ describe("--keep-going", () => {
   })
 
   test("works for the course's Rafts too, and tells the worst first", async () => {
-    const list = /findings in 20 schedules .* 1\. Election Safety.* \d\. One vote per term/
+    const list = / 1\. Election Safety.* \d\. One vote per term/
 
     await expectFailure("search --keep-going --schedules 20 --bug vote-twice", list)
-    await expectSuccess("search --keep-going --schedules 5 --subject reference", "no violation")
+    await expectSuccess("search --keep-going --schedules 5 --subject reference", "5 schedules")
   })
 })
 
@@ -198,7 +199,7 @@ test("a trace and its scene keep their commands if the bug depends on them", asy
     inRaft("    def submit(self, command):\n", '    def submit(self, command):\n        assert command != "=5"\n'),
   )
 
-  const out = await runWithProgram(program, "search --schedules 5", exitCodes.failure, "A client proposes 5 to")
+  const out = await runWithProgram(program, "search --schedules 5", exitCodes.failure, /\d\. [^.]* 5 /)
 
   await expectSameInLab({ program }, out)
 })

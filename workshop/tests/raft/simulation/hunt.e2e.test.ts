@@ -14,6 +14,7 @@ import { loadTicket } from "../../../raft/simulation/hunt/load-ticket.ts"
 import { ticketNames, type TicketName } from "../../../raft/loader/ticket.ts"
 import { formatCounts, isWon, runOnce, runSeeds } from "../../../raft/simulation/hunt/judge-ticket.ts"
 import { loadLabRaft } from "../../../raft/scenes/load-raft.ts"
+import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { parseScene } from "../../../raft/scenes/scene.ts"
 import { loadHunting, loadMixture, loadRaft, loadSimulation } from "../../../raft/loader/loader.ts"
 import { checkLinearizable } from "../../../raft/linearizability/index.ts"
@@ -155,7 +156,7 @@ describe("workshop hunt", () => {
   const page = readFileSync(join(root, "projects/09-simulation/hunt.md"), "utf8")
 
   test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
-    await clone.expectUsageError("hunt A", "`nemesisA` is not written yet")
+    await clone.expectUsageError("hunt A", "`nemesisA`")
 
     const [, example = "", output = ""] = /```ts\n([^]*?)```[^]*?\$ npx workshop hunt A\n([^]*?)```/.exec(page) ?? []
     clone.write(file, clone.read(file).replace(/export function nemesisA[^]*?\n\}\n/, example))
@@ -169,18 +170,15 @@ describe("workshop hunt", () => {
 
   test("explains a won hunt, saves it for the lab, and turns the nemesis on another Raft", async () => {
     clone.solve("09-simulation")
-    await clone.expectSuccess("hunt a", /It forgets its vote.*npx workshop lab election-safety.*Ticket A is won/)
+    await clone.expectSuccess("hunt a", "npx workshop lab election-safety")
 
     const scene = parseScene(clone.read(".workshop/scenes/election-safety.json"))
     const { replay } = await loadLabRaft(scene.raft)
     const { stepRecords } = replay({ servers: scene.servers, actions: scene.actions })
     expect(stepRecords.at(-1)?.broken?.property).toBe("Election Safety")
 
-    await clone.expectSuccess("hunt C --subject reference", "This Raft survives your nemesis, in all 20 runs")
-    await clone.expectFailure(
-      "hunt B --bug timer-reset-on-newer-term --seed 1",
-      /crash n\d for good.*Recovery: no leader/,
-    )
+    await clone.expectSuccess("hunt C --subject reference", /\b20 runs/)
+    await clone.expectFailure("hunt B --bug timer-reset-on-newer-term --seed 1", /! crash n\d .*Recovery: /)
   })
 })
 
@@ -188,10 +186,12 @@ describe("simulate --until-failure", () => {
   test("finds Figure 8 in a hunt, explains it, and prints a command that repeats it", async () => {
     const found = await expectFailure(
       "simulate --until-failure --bug commit-old-term",
-      /hunts in .*Shrunk from \d+ actions to 2\d /,
+      "npx workshop lab leader-completeness",
     )
 
-    const [, command = ""] = /To reproduce: npx workshop (.*--faults nemesis.*)/.exec(found) ?? []
+    expect(findScene("leader-completeness").actions.length).toBeLessThan(30)
+
+    const [, command = ""] = /npx workshop (.*--faults nemesis.*)/.exec(found) ?? []
     const repeated = await runInProcess(...command.split(" "))
 
     const hashOf = (out: string) => /hash +(\w{64})/.exec(out)?.[1]
@@ -205,7 +205,7 @@ describe("simulate --until-failure", () => {
     ["heartbeat-skips-level", "A leader stays"],
     ["rep-chatter", "Messages die down"],
   ])("finds that %s breaks: %s", async (bug, property) => {
-    await expectFailure(`simulate --until-failure --bug ${bug} --seeds 15`, `${property}: broken at`)
+    await expectFailure(`simulate --until-failure --bug ${bug} --seeds 15`, `✘ ${property}:`)
   })
 
   test("makes a long run among the hunts", async () => {
