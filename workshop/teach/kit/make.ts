@@ -26,27 +26,27 @@ export interface KitContents extends SealedParts {
   readonly repositoryUrl: string | undefined
 }
 
-/**
- * Writes a new kit into the folder `out`, and makes it a git repository.
- * @returns the number of files, and git's message if the repository could not be created
- */
-export async function makeKit(
-  out: string,
-  contents: KitContents,
-): Promise<{ readonly size: number; readonly problem: string | undefined }> {
+export interface NewKit {
+  /** The number of its files. */
+  readonly size: number
+  /** Git's message, if the repository could not be created. */
+  readonly problem: string | undefined
+}
+
+/** Writes a new kit into the folder `out`, and makes it a git repository. */
+export async function makeKit(out: string, contents: KitContents): Promise<NewKit> {
   const files = await writeNewKit(out, contents)
   return { size: files.size, problem: initRepository(out, files, contents.repositoryUrl) }
 }
 
-/**
- * Brings a kit up to date with this repository, in a new commit. The instructor's own files and changes stay.
- * @returns the files that were updated, the files that were kept although there is a newer version, and the commit that
- *   has the newly generated files
- */
-export async function updateKit(
-  out: string,
-  contents: KitContents,
-): Promise<Pick<UpdatePlan, "changes" | "kept"> & { readonly commit: string }> {
+/** The files that were updated, and those that were kept although there is a newer version. */
+export interface KitUpdate extends Pick<UpdatePlan, "changes" | "kept"> {
+  /** The commit that has the newly generated files. */
+  readonly commit: string
+}
+
+/** Brings a kit up to date with this repository, in a new commit. The instructor's own files and changes stay. */
+export async function updateKit(out: string, contents: KitContents): Promise<KitUpdate> {
   requireReadyToCommit(out)
   requireOwnBranch(out)
   requireReleasesCommitted(out)

@@ -124,11 +124,13 @@ async function load({ module }: Build, copy = ""): Promise<Exports | TestFailure
   }
 }
 
+export const builtInAdvice = "Built-in objects cannot be changed during grading; use one of your own"
+
 function describeLoadError(error: unknown): Failure {
   if (!(error instanceof Error) || isUnwritten(error)) return toTestFailure(error, "loading your files").failure
 
   const text = stripVTControlCharacters(error.message).split("\n")[0] ?? error.name
-  const advice = isMutation(error) ? ". Built-in objects cannot be changed during grading; use one of your own" : ""
+  const advice = isMutation(error) ? `. ${builtInAdvice}` : ""
   const failure: Failure = { kind: "load", summary: `your files do not load: ${text}${advice}`, ...locate(error) }
   return error instanceof StoppedLoop && !error.isCertain ? { ...failure, isCutShort: true } : failure
 }

@@ -1,14 +1,12 @@
 /**
- * Tests making and updating a kit. It follows the commands in docs/teach/kit.md to the letter, for an instructor and
- * for students with different kinds of repository.
+ * Tests making and updating a kit. It follows the commands in docs/teach/kit.md, for an instructor and for students
+ * with different kinds of repository. `kept-work.e2e.test.ts` has more cases of what an update must keep.
  */
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, expect, test } from "vitest"
-import { releaseSolutions } from "../../teach/kit/make.ts"
+import { afterAll, expect, test } from "vitest"
 import { readKit } from "../../course/sealed/kit-info.ts"
-import { parseStages } from "../../course/stages.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { recordSkeletons } from "../../course/skeletons.ts"
@@ -20,11 +18,7 @@ import { wordsOf } from "../docs/shell.ts"
 const tempFolder = mkdtempSync(join(tmpdir(), "workshop-class-"))
 afterAll(() => rmSync(tempFolder, { recursive: true, force: true }))
 
-/** The kit as it was made. No test changes it. */
-const newKit = join(tempFolder, "new-kit.git")
-
-// The shared repository, the instructor's kit, and the instructor's full repository. Only the first test changes these
-// three.
+// The shared repository, the instructor's kit, and the instructor's full repository.
 const address = join(tempFolder, "host.git")
 const course = join(tempFolder, "raft-course")
 const instructor = new SharedClone()
@@ -37,9 +31,10 @@ const substitutions: Readonly<Record<string, string>> = {
 
 /**
  * Runs the commands in the terminal blocks of a section of the guide.
+ * @param options  these are added to each command of the workshop
  * @returns their output
  */
-async function followGuide(heading: string, person: Repository): Promise<string> {
+async function followGuide(heading: string, person: Repository, ...options: readonly string[]): Promise<string> {
   const sections = readFileSync(join(root, "docs/teach/kit.md"), "utf8").split(/^## /m)
   const section = sections.find((text) => text.startsWith(heading))
   const commands = section?.match(/(?<=^\$ ).*/gm) ?? []
@@ -51,7 +46,7 @@ async function followGuide(heading: string, person: Repository): Promise<string>
     if (program === "git") {
       git(person.path, args)
     } else {
-      const { code, out, err } = await person.workshop(...args.slice(1))
+      const { code, out, err } = await person.workshop(...args.slice(1), ...options)
       expect(code, command).toBe(0)
       expect(err, command).toBe("")
 
@@ -67,19 +62,13 @@ function commitAll(path: string): void {
   git(path, ["commit", "--quiet", "--message", "work"])
 }
 
-/** Commits changes to a kit's projects as `kit --update` would, which takes much longer. */
-function publishSkeletons(kit: Repository, ...paths: readonly string[]): void {
-  recordSkeletons(kit.path, paths)
-  kit.write("kit.json", kit.read("kit.json").replace('"sources": "', '"sources": "0'))
-  commitAll(kit.path)
-}
-
 function cloneOf(from: string, name: string): Repository {
   git(tempFolder, ["clone", "--quiet", "--branch", "main", from, name])
   return new Repository(join(tempFolder, name))
 }
 
 const log = "projects/04-the-log/index.ts"
+const solution = "solutions/04-the-log/index.ts"
 
 const corrected = [
   "04-the-log/README.md",
@@ -87,12 +76,6 @@ const corrected = [
   "05-log-replication/index.ts",
   "08-testing/given/random.ts",
 ]
-
-beforeAll(async () => {
-  git(tempFolder, ["init", "--quiet", "--bare", address])
-  await followGuide("Create a kit", instructor)
-  git(tempFolder, ["clone", "--quiet", "--bare", address, newKit])
-})
 
 /** Three students, with different kinds of repository. Only `onMain` has written nothing. */
 type Students = Readonly<Record<"onBranch" | "onMain" | "fromTemplate", Repository>>
@@ -125,10 +108,10 @@ function enrolStudents(): Students {
 }
 
 async function expectReleaseToArrive(students: Students): Promise<void> {
-  expect(await followGuide("Release a solution", instructor)).not.toContain("out of date")
+  expect(await followGuide("Release a solution", instructor)).not.toContain("--update")
   for (const student of Object.values(students)) {
-    expect(await followGuide("What students do", student)).toContain("the reference solution to 4")
-    expect(student.read("solutions/04-the-log/index.ts")).toContain("appendEntries")
+    expect(await followGuide("What students do", student)).toMatch(/\b4\b.*solutions\//)
+    expect(student.read(solution)).toBe(instructor.read(solution))
   }
 
   expect(git(students.onMain.path, ["rev-parse", "HEAD"])).toBe(git(address, ["rev-parse", "main"]))
@@ -147,10 +130,10 @@ async function publishCorrections(): Promise<void> {
 
   await instructor.expectUsageError(
     `kit ${course} --update`,
-    /old ones: .*04-the-log\/README.md .*add --ignore-changes.*run: npm run skeletons FILE/,
+    /04-the-log\/README.md .*--ignore-changes.*npm run skeletons FILE/,
   )
   recordSkeletons(instructor.path, [])
-  await instructor.expectSuccess(`kit ${course} --with-reference 4`, "The rest of the kit is out of date")
+  await instructor.expectSuccess(`kit ${course} --with-reference 4`, `npx workshop kit ${course} --update`)
 
   writeFiles(course, [
     ["notes.md", "the instructor's"],
@@ -160,7 +143,7 @@ async function publishCorrections(): Promise<void> {
   commitAll(course)
 
   expect(await followGuide("Update a kit", instructor)).toMatch(
-    /yours differ and were kept:\s+\S+service.ts\n[^]*own work.*\s+\S+07-leader/,
+    /^ +\S+service\.ts\n[^]*git checkout[^]*^ +\S+07-leader/m,
   )
 
   writeFiles(course, [["projects/06-consensus/service.ts", instructor.read("projects/06-consensus/service.ts")]])
@@ -178,10 +161,10 @@ async function expectCorrectionsToArrive(students: Students): Promise<void> {
     for (const path of corrected) expect(student.read(`projects/${path}`)).toContain("// corrected")
     for (const path of ["notes.md", "projects/04-the-log/HINTS.md"]) expect(student.read(path)).toBe("the instructor's")
     expect(existsSync(join(student.path, "docs/assets/scenes/matching.json"))).toBe(false)
-    expect(student.read("kit.json")).toMatch(/"released": \[\s*4\s*\]/)
+    expect(readKit(student.path)).toMatchObject({ suites: false, released: [4] })
 
-    const keptOwnReadme = /yours differ and were kept:\s+README.md/.test(output)
-    const keptOwnLog = /new skeleton.*\s+projects\/04-the-log\/index.ts/.test(output)
+    const keptOwnReadme = /^ +README\.md\n[^]*git checkout/m.test(output)
+    const keptOwnLog = /^ +projects\/04-the-log\/index\.ts\n[^]*git show/m.test(output)
     expect(keptOwnReadme).toBe(student === onBranch)
     expect(keptOwnLog).toBe(student !== onMain)
   }
@@ -210,6 +193,10 @@ async function expectOverviewsToShowOwnWork(students: Students): Promise<void> {
 }
 
 test("a release and corrections reach every student, and keep what people wrote", async () => {
+  // Sealing the suites would take longer than all the rest, and `kit.e2e.test.ts` does that.
+  git(tempFolder, ["init", "--quiet", "--bare", address])
+  await followGuide("Create a kit", instructor, "--without", "tests")
+
   const students = enrolStudents()
   await expectReleaseToArrive(students)
 
@@ -218,129 +205,9 @@ test("a release and corrections reach every student, and keep what people wrote"
   await expectOverviewsToShowOwnWork(students)
 
   // A wrong address is not remembered, and a second update changes nothing.
-  await students.onMain.expectFailure("update nowhere", /cannot fetch the branch main of nowhere.*Nothing was changed/)
-  await students.onMain.expectSuccess("update", "Nothing new")
-})
-
-test("a correction that cannot be applied is named, and so is a new file whose name is taken", async () => {
-  const teacher = cloneOf(newKit, "another course")
-  const student = cloneOf(teacher.path, "with an editor")
-  const contract = "projects/04-the-log/contract.ts"
-
-  student.write(contract, student.read(contract).replaceAll("  ", "\t"))
-  student.write("questions.md", "the student's")
-
-  teacher.write(contract, `${teacher.read(contract)}// corrected again\n`)
-  teacher.write("questions.md", "the teacher's")
-  publishSkeletons(teacher)
-
-  const { out } = await student.workshop("update", teacher.path)
-
-  expect(out).toMatch(/were kept:\s+projects\/04-the-log\/contract.ts\s+questions.md\n/)
-  expect(out).not.toContain("Nothing new")
-  expect(student.read("questions.md")).toBe("the student's")
-})
-
-test("an update keeps the files that a student has added, and an edited one that the course removes", async () => {
-  const teacher = cloneOf(newKit, "a course that removes a file")
-  const student = cloneOf(teacher.path, "with new files")
-  const removed = "projects/06-consensus/service.ts"
-  const committed = ["projects/04-the-log/committed.ts", "docs/learn/my-notes.md", removed]
-  const untracked = ["projects/04-the-log/untracked.ts", "notes/monday.txt"]
-  const ignored = ["data/n1.journal", ".workshop/kept/04-the-log/monday/index.ts"]
-
-  for (const path of committed) student.write(path, "mine")
-  commitAll(student.path)
-  for (const path of [...untracked, ...ignored]) student.write(path, "mine")
-
-  rmSync(join(teacher.path, removed))
-  teacher.write("projects/04-the-log/README.md", "corrected")
-  publishSkeletons(teacher)
-  expect((await student.workshop("update", teacher.path)).out).toContain("3 files updated")
-
-  for (const path of [...committed, ...untracked, ...ignored]) expect(student.read(path), path).toBe("mine")
-  for (const path of committed) expect(git(student.path, ["show", `HEAD:${path}`])).toBe("mine")
-})
-
-test("an update keeps work that is only in the last commit, only staged, or only on disk", async () => {
-  const teacher = cloneOf(newKit, "a course with new skeletons")
-  const student = cloneOf(teacher.path, "with work in three places")
-  const inCommit = "projects/04-the-log/index.ts"
-  const staged = "projects/05-log-replication/index.ts"
-  const onDisk = "projects/07-leader-election/index.ts"
-
-  student.write(inCommit, "mine")
-  commitAll(student.path)
-  git(student.path, ["checkout", "HEAD~", "--", inCommit])
-
-  student.write(staged, "mine")
-  git(student.path, ["add", staged])
-  student.write(staged, teacher.read(staged))
-
-  student.write(onDisk, "mine")
-
-  for (const path of [inCommit, staged, onDisk]) appendFileSync(join(teacher.path, path), "// corrected\n")
-  publishSkeletons(teacher)
-  expect((await student.workshop("update", teacher.path)).out).toContain("Your work in them was kept")
-
-  expect(git(student.path, ["show", `HEAD:${inCommit}`])).toBe("mine")
-  expect(git(student.path, ["show", `:${staged}`])).toBe("mine")
-  expect(student.read(onDisk)).toBe("mine")
-})
-
-test("an instructor who has tried a project in the kit is not told to commit it", async () => {
-  const kit = cloneOf(newKit, "tried")
-  kit.write(log, "// solved\n")
-
-  await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, /index.ts. Run git stash there/)
-})
-
-test("a solution that was released by mistake is not handed out with the next one", async () => {
-  const kit = cloneOf(newKit, "mistyped")
-  const releaseCommand = (n: number) => `kit ${kit.path} --with-reference ${n} --ignore-changes`
-  await instructor.expectSuccess(releaseCommand(2), "project 2")
-
-  const advice = /a solution to project 2, which is not committed. If .* run git stash --include-untracked/
-  await instructor.expectFailure(releaseCommand(1), advice)
-  await instructor.expectFailure(`kit ${kit.path} --update --ignore-changes`, advice)
-
-  git(kit.path, ["reset", "--quiet", "--hard"]) // this leaves the new files behind
-  await instructor.expectFailure(releaseCommand(1), advice)
-
-  git(kit.path, ["stash", "--include-untracked"])
-  await instructor.expectSuccess(releaseCommand(1), "project 1")
-  expect(readKit(kit.path)?.released).toEqual([1])
-  expect(existsSync(join(kit.path, "solutions/02-traffic-light"))).toBe(false)
-})
-
-test.skipIf(process.platform === "win32")("grade says that the class already has a solution", async () => {
-  const host = join(tempFolder, "released.git")
-  git(tempFolder, ["clone", "--quiet", "--bare", newKit, host])
-  const kit = cloneOf(host, "released")
-  releaseSolutions(kit.path, readKit(kit.path) ?? expect.fail("not a kit"), parseStages("4"))
-  commitAll(kit.path)
-  git(kit.path, ["push", "--quiet", "origin", "main", "main:ann"])
-
-  const command = `grade ${kit.path} 4 --no-run --course ${join(tempFolder, "course")}`
-  await instructor.expectSuccess(command, "the class already has the reference solution to project 4")
-})
-
-test.each(["--with-reference 1", "--update"])("kit %s does not write to a student's branch", async (option) => {
-  const kit = cloneOf(newKit, `reading before ${option}`)
-  git(kit.path, ["update-ref", "refs/remotes/origin/ann", "HEAD"])
-  git(kit.path, ["switch", "--quiet", "ann"])
-
-  const { code, err } = await instructor.workshop("kit", kit.path, ...wordsOf(option), "--ignore-changes")
-
-  expect(code).toBe(1)
-  expect(err).toContain("is on the branch ann")
-})
-
-test("a released solution is compared in the student's language", async () => {
-  const student = cloneOf(newKit, "in Python")
-  await student.expectSuccess("start 4 --language python", "the_log.py")
-  releaseSolutions(student.path, readKit(student.path) ?? expect.fail("not a kit"), parseStages("4"))
-
-  await student.expectSuccess("solution 4 --yes", "solutions/python/the_log.py")
-  await student.expectSuccess("diff 4 --yes", "a/projects/python/the_log.py b/solutions/python/the_log.py")
+  const { onMain } = students
+  const head = git(onMain.path, ["rev-parse", "HEAD"])
+  await onMain.expectFailure("update nowhere", "nowhere")
+  await onMain.expectSuccess("update", address)
+  expect(git(onMain.path, ["rev-parse", "HEAD"])).toBe(head)
 })

@@ -6,7 +6,7 @@ import { FactStore } from "../../teach/grade/facts/fact-store.ts"
 import { readGradebook } from "../../teach/grade/publish.ts"
 import { missingRuns } from "../../teach/grade/score/gradebook.ts"
 import { formatSuitesSetting } from "../../teach/grade/settings/suites-version.ts"
-import { writeFiles } from "../../lib/files.ts"
+import { filesIn, writeFiles } from "../../lib/files.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { resultWith } from "./course.ts"
 import { makeFolder } from "./folder.ts"
@@ -45,7 +45,7 @@ export class CourseFolder {
 
   /** Collects from a source, makes up the results, and writes the scores. */
   async collect(source: string, projects = "4"): Promise<void> {
-    await expectSuccess(this.command(`${source} ${projects} --no-run`), "Collected")
+    await expectSuccess(this.command(`${source} ${projects} --no-run`), "")
     this.makeUpResults()
     await expectSuccess(this.command("--no-run"), "grades.csv")
   }
@@ -58,6 +58,18 @@ export class CourseFolder {
       const texts = [...(store.filesOf(run.project, run.submission)?.values() ?? [])].join()
       store.addResult(run, resultWith(Number(/passes (\d+)/.exec(texts)?.[1] ?? 0)))
     }
+  }
+
+  /** The paths of the results that the course has, in which there is one for each run of a suite. */
+  results(): readonly string[] {
+    return filesIn("results", this.path).filter((path) => path.endsWith(".json"))
+  }
+
+  /** For each submission that keeps a score pending, the kind of doubt about it, or else its standing. */
+  awaited(): readonly string[] {
+    const { rows } = readGradebook(this.path, new FactStore(this.path))
+    const submissions = rows.flatMap(({ projects }) => projects).flatMap(({ open }) => open)
+    return submissions.map(({ standing }) => (standing.kind === "in doubt" ? standing.doubt : standing.kind))
   }
 
   /** The students' rows of `grades.csv`, each as the name and the scores of the projects. */

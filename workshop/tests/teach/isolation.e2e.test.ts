@@ -14,13 +14,13 @@ import { expectUsageError, runInProcess } from "../helpers/run-here.ts"
 describe.runIf(process.platform === "linux")("where bubblewrap is refused", () => {
   beforeEach(() => replaceBubblewrap("echo 'bwrap: refused here' >&2; exit 1"))
 
-  const source = join(root, "docs/teach/class")
+  const source = makeFolder({ "ada/index.ts": 'throw new Error("it has run")' })
 
   test("grade says why, and grades all the same", async () => {
     const { code, out, err } = await runInProcess("grade", source, "4", "--no-course")
 
-    expect(err).toMatch(/^warning: [^]*bwrap: refused here/)
-    expect(out).toContain("✔ ada")
+    expect(err).toContain("bwrap: refused here")
+    expect(out).toMatch(/ada .*it has run/)
     expect(code).toBe(0)
   })
 

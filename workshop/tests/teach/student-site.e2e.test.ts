@@ -7,6 +7,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import MarkdownIt from "markdown-it"
 import { afterAll, beforeAll, expect, test } from "vitest"
+import { adaptedRecord, recordPath } from "../../course/skeletons.ts"
 import { suitesScript } from "../../editor/build/worker-scripts.ts"
 import { filesIn, readFiles } from "../../lib/files.ts"
 import { SharedClone } from "../helpers/clone.ts"
@@ -22,12 +23,29 @@ let files: PublishedTexts
 /** The same, with each page as a visitor reads it. */
 let texts: PublishedTexts
 
+/**
+ * Empties most of the students' pages, since building them takes a minute. The site has no page that a kit lacks, and
+ * `kit.e2e.test.ts` searches all of those. The instructor's pages stay, and so do the front page's links to them.
+ */
+function emptyMostPages(): void {
+  const isKept = (path: string): boolean => !path.endsWith(".md") || /04-the-log|introduction/.test(path)
+  const empty = "# Empty\n"
+
+  const pages = ["docs/learn", "docs/reference", "docs/test-your-raft"].flatMap((folder) => filesIn(folder))
+  for (const path of pages.filter((page) => !isKept(page))) instructor.write(path, empty)
+
+  const record = adaptedRecord((path, text) => (isKept(path) ? text : empty))
+  instructor.write(recordPath, record)
+}
+
 beforeAll(async () => {
   addPrivateFiles(instructor)
+  emptyMostPages()
+
   const site = join(scratch, "site")
   await instructor.expectSuccess(
-    `kit ${join(scratch, "kit")} --without tests,solutions --site ${site}`,
-    "any web server",
+    `kit ${join(scratch, "kit")} --without tests,solutions --site ${site} --ignore-changes`,
+    site,
   )
 
   const contents = readFiles(filesIn(".", site), site)

@@ -31,7 +31,7 @@ const maxBytes = 2 ** 30
 export function addToTotal(unpacked: UnpackTotals, entries: number, bytes: number): void {
   unpacked.entries += entries
   unpacked.bytes += bytes
-  if (unpacked.entries > maxEntries || unpacked.bytes > maxBytes) throw new Error("it is too large")
+  if (unpacked.entries > maxEntries || unpacked.bytes > maxBytes) throw new Error(tooLarge)
 }
 
 /** Whether a name is that of an archive, even in a format that we cannot read. */
@@ -69,6 +69,7 @@ export function openArchive(
   return listTar(tar, wanted, unpacked)
 }
 
+export const tooLarge = "it is too large"
 const damaged = "it is damaged or incomplete"
 
 /** The libraries' own messages, such as "No END header found", would mean nothing to a student. */

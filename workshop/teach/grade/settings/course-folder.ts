@@ -5,6 +5,7 @@ import { writeAtomically } from "#host/files"
 import { formatProjects, kitFile, stages, type Stage } from "../../../course/stages.ts"
 import { realPlaceOf } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
+import { memoize } from "../../../lib/memoize.ts"
 import { root } from "../../../lib/root.ts"
 import { formatSome } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
@@ -96,6 +97,9 @@ export function isCourse(folder: string): boolean {
   )
 }
 
+/** One command opens the course many times, and starting git takes longer than the rest of that. */
+const isIgnoredByGit = memoize((name: string) => tryGit(root, ["check-ignore", "--quiet", name]) !== undefined)
+
 /** Refuses a place from which `kit`, the website or a push would take the folder to the students. */
 function requirePrivatePlace(folder: string): void {
   const place = realPlaceOf(resolve(folder))
@@ -114,7 +118,7 @@ function requirePrivatePlace(folder: string): void {
 
   const isPublished = ["", "docs", "projects", "solutions", "tests", "workshop"].includes(top)
   const isRepository = existsSync(join(root, ".git"))
-  const isTracked = isRepository && tryGit(root, ["check-ignore", "--quiet", top]) === undefined
+  const isTracked = isRepository && !isIgnoredByGit(top)
   if (isPublished || isTracked) {
     throw new UsageError(
       `--course ${folder}: git does not ignore this folder, so it could be published with the workshop. Use a name that begins with "course", or a folder outside this repository`,

@@ -11,11 +11,16 @@ import { expectOnlyBookServed } from "./only-book-served.ts"
 
 const introduction = "docs/learn/introduction.md"
 
+/** The warning about the student's front page comes once the whole book is there, and so at once if it was saved. */
+const aboutFaultyPage = /README\.md/
+
+const firstLine = /^(.*)\n/
+
 export async function expectBookToWork(student: Repository): Promise<void> {
   const start = async (command: string) =>
     new Terminal(student.start(command, "--no-open", "--port", String(await freePort())))
 
-  // Most pages are emptied, so that the book is built sooner. `student-site.e2e.test.ts` builds all of a kit's pages.
+  // Most pages are emptied, so that the book is built sooner.
   const pages = ["docs", "projects"].flatMap((folder) => filesIn(folder, student.path))
   for (const path of pages.filter((file) => file.endsWith(".md") && file !== introduction)) {
     student.write(path, "# Empty")
@@ -27,11 +32,11 @@ export async function expectBookToWork(student: Repository): Promise<void> {
   student.write("private/key.md", "secret")
 
   const first = await start("book")
-  const address = await first.waitFor(/^Building[^]*(http:\S+\/)projects\/04-the-log\//)
+  const address = await first.waitFor(/(http:\S+\/)projects\/04-the-log\//)
   if (hasBrowser) await browse(address)
 
   // Nobody has opened the front page, so this warning shows that the whole book has been built.
-  await first.waitFor(/README.md is shown as plain text/)
+  await first.waitFor(aboutFaultyPage)
   const sealed = filesIn("sealed", student.path).slice(0, 1)
   await expectOnlyBookServed(address, [
     ...sealed,
@@ -44,20 +49,23 @@ export async function expectBookToWork(student: Repository): Promise<void> {
   ])
   await first.end()
 
-  // Work on a project causes no build.
+  // Work on a project causes no build, and `lab` serves the book too.
   student.solve("04-the-log")
   student.write("projects/04-the-log/notes.md", "More notes")
+  const lab = await start("lab")
+  const page = await fetch(`${await lab.waitFor(/(http:\S+\/)lab\//)}docs/learn/introduction.html`)
+  expect(await page.text()).toContain('id="picture-2"')
+  await lab.end()
+
   const second = await start("book")
-  expect(await second.waitFor(/^([^]*)http:/)).not.toContain("Building")
+  expect(await second.waitFor(firstLine)).toMatch(aboutFaultyPage)
   await second.end()
 
-  // A changed page, such as `update` brings, does cause a build. `lab` starts that build when a page of the book is
-  // requested.
+  // A changed page, such as `update` brings, does cause a build. There is no need to wait for its end.
   student.write(introduction, "# Corrected")
-  const lab = await start("lab")
-  const corrected = await fetch(`${await lab.waitFor(/(http:\S+\/)lab\//)}docs/learn/introduction.html`)
-  expect(await corrected.text()).toContain("Corrected")
-  await lab.end()
+  const third = await start("book")
+  expect(await third.waitFor(firstLine)).not.toMatch(aboutFaultyPage)
+  await third.end()
 }
 
 /** Goes from the first lesson through the search to the introduction and the lab, with code that does not compile. */
@@ -82,12 +90,4 @@ async function browse(address: string): Promise<void> {
   await page.getByText(/04-the-log.index.ts:1/).waitFor()
   await page.getByRole("button", { name: "Use the reference Raft" }).click()
   await page.getByText("x=1 is committed").first().waitFor()
-}
-
-/** A kit without planted bugs does not have the game. */
-export async function expectMissingGameToBeExplained(student: Repository): Promise<void> {
-  await student.expectUsageError(
-    "play late-post",
-    /this kit has none.* website for students, at lab\/play\.html#late-post/,
-  )
 }

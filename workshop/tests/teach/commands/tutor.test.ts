@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, test, vi } from "vitest"
 import { addTutorFiles } from "../../../teach/commands/tutor.ts"
+import { tutorFiles } from "../../../teach/kit/contents.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 
@@ -18,7 +19,9 @@ test("tutor writes instructions for a full clone, can run twice, and never overw
 
   // The student adds the sentence that the refusal suggests.
   const printed = write.mock.calls.join()
-  const suggestion = /Read .* here\./.exec(printed)?.[0] ?? ""
+  const suggestion = tutorFiles().get("CLAUDE.md")?.trim() ?? ""
+  expect(printed).toContain(suggestion)
+
   const studentsFile = `mine\n${suggestion}\n`
   writeFiles(sourceRoot, [["CLAUDE.md", studentsFile]])
 

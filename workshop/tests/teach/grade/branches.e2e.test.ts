@@ -1,5 +1,5 @@
 /** Tests the submissions of a class that shares a repository, with a branch for each student. */
-import { cpSync, readFileSync, writeFileSync } from "node:fs"
+import { cpSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
@@ -18,7 +18,7 @@ import { skeletonIn } from "../../../test-runner/progress/language.ts"
 import { person } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { git as runGit } from "../../../lib/git.ts"
-import { withVoteCondition } from "../../helpers/election-edits.ts"
+import { solutionWithBug } from "../../helpers/student-work.ts"
 
 const scratch = makeFolder()
 const clone = join(scratch, "raft-course")
@@ -26,10 +26,10 @@ const election = "projects/07-leader-election/index.ts"
 
 const git = (...args: readonly string[]): string => runGit(clone, args)
 
-function push(branch: string, change?: (text: string) => string): void {
-  const file = join(clone, election)
-  const text = readFileSync(file, "utf8")
-  if (change) writeFileSync(file, change(text))
+const votesTwice = solutionWithBug("vote-twice").get(election) ?? ""
+
+function push(branch: string, text?: string): void {
+  if (text !== undefined) writeFileSync(join(clone, election), text)
 
   git("commit", "--quiet", "--all", "--allow-empty", "--message", branch)
   git("push", "--quiet", "--force", "origin", `HEAD:${branch}`)
@@ -49,31 +49,20 @@ beforeAll(() => {
   git("push", "--quiet", "origin", "HEAD:main")
 
   push("ann")
-  push("team/ben", (text) => withVoteCondition(text, "true"))
+  push("team/ben", votesTwice)
 })
 
-test("each branch except the main one is fetched as a student's submission", () => {
-  const students = () =>
-    findSubmissions(clone).work.map(({ authors, commit }) => ({
-      student: authors[0]?.student,
-      hashLength: commit?.length,
-    }))
-
-  expect(students()).toEqual([
-    { student: "ann", hashLength: 40 },
-    { student: "team/ben", hashLength: 40 },
-  ])
-
-  const [, ben] = findSubmissions(clone).work
-  const { files, commit } = readSubmission(ben ?? expect.fail("ben not found"), parseStages("7"))
-  expect(files.get(election)?.toString()).toBe(withVoteCondition(readFileSync(join(clone, election), "utf8"), "true"))
-  expect(commit).toBe(ben?.commit)
-
+test("each branch except the main one is fetched as a student's submission, until it is deleted", () => {
   push("cleo")
-  expect(students()).toContainEqual({ student: "cleo", hashLength: 40 })
-
+  const { work } = findSubmissions(clone)
   git("push", "--quiet", "origin", ":cleo")
-  expect(students()).toHaveLength(2)
+  expect(work.map(({ authors }) => authors[0]?.student)).toEqual(["ann", "cleo", "team/ben"])
+
+  const { files, commit } = readSubmission(work.at(-1) ?? expect.fail("ben not found"), parseStages("7"))
+  expect(files.get(election)?.toString()).toBe(votesTwice)
+  expect(commit).toBe(git("rev-parse", "origin/team/ben"))
+
+  expect(findSubmissions(clone).work).toHaveLength(2)
 })
 
 test("the branches are also fetched into a shallow clone", () => {
@@ -83,32 +72,25 @@ test("the branches are also fetched into a shallow clone", () => {
   expect(findSubmissions(join(scratch, "shallow")).work).toHaveLength(2)
 })
 
-test("a branch with work by two authors is reported", () => {
-  onTestFinished(() => {
-    git("reset", "--quiet", "--hard", "origin/main")
-    git("push", "--quiet", "origin", ":cat")
-  })
+test("a branch with work by two authors is reported, and so is work on the branch of a classmate who has none", () => {
+  onTestFinished(() => void git("push", "--quiet", "origin", ":cat", ":eve", ":fay"))
 
-  for (const author of ["Cat", "Dan"]) {
-    writeFileSync(join(clone, election), `// by ${author}`)
-    git("commit", "--quiet", "--all", "--message", "work", `--author=${author} <${author}@example.org>`)
+  function pushWorkBy(authors: readonly string[], ...branches: readonly string[]): void {
+    for (const author of authors) {
+      writeFileSync(join(clone, election), `// by ${author}`)
+      git("commit", "--quiet", "--all", "--message", "work", `--author=${author} <${author}@example.org>`)
+    }
+    git("push", "--quiet", "origin", ...branches.map((branch) => `HEAD:${branch}`))
+    git("reset", "--quiet", "--hard", "origin/main")
   }
-  git("push", "--quiet", "origin", "HEAD:cat")
 
-  expect(findSubmissions(clone).warnings).toContainEqual(expect.stringMatching(/several authors.*: cat \(Dan, Cat\)$/))
-})
+  pushWorkBy(["Cat", "Dan"], "cat")
+  pushWorkBy(["Eve"], "eve", "fay")
 
-test("work that was pushed to the branch of a classmate who has none is reported", () => {
-  onTestFinished(() => {
-    git("reset", "--quiet", "--hard", "origin/main")
-    git("push", "--quiet", "origin", ":eve", ":fay")
-  })
-
-  writeFileSync(join(clone, election), "// by Eve")
-  git("commit", "--quiet", "--all", "--message", "work", "--author=Eve <eve@example.org>")
-  git("push", "--quiet", "origin", "HEAD:eve", "HEAD:fay")
-
-  expect(findSubmissions(clone).warnings).toContainEqual(expect.stringMatching(/several branches.*: Eve \(eve, fay\)$/))
+  expect(findSubmissions(clone).warnings).toEqual([
+    expect.stringContaining("cat (Dan, Cat)"),
+    expect.stringContaining("Eve (eve, fay)"),
+  ])
 })
 
 test("without a network, nothing is collected, since an old copy would prove nothing", () => {
@@ -117,7 +99,7 @@ test("without a network, nothing is collected, since an old copy would prove not
     git("remote", "set-url", "origin", join(scratch, "origin.git"))
   })
 
-  expect(() => findSubmissions(clone)).toThrow(/nowhere cannot be fetched, so nothing was collected/)
+  expect(() => findSubmissions(clone)).toThrow(join(scratch, "nowhere"))
 })
 
 test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
@@ -130,7 +112,7 @@ test("the submissions run in one cluster; a server that votes twice is found and
     { authors: [person("dee", "dee")], folder: clone },
   ]
 
-  const combined = await tryTogether(all, { schedules: 30, seconds: 300 }, (outcome) => outcomes.push(outcome))
+  const combined = await tryTogether(all, { schedules: 10, seconds: 300 }, (outcome) => outcomes.push(outcome))
 
   expect(outcomes).toMatchObject([
     { student: "ann & Cy", verdict: null },

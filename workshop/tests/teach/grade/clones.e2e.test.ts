@@ -8,6 +8,7 @@ import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import { parseStages } from "../../../course/stages.ts"
 import { writeFiles } from "../../../lib/files.ts"
 import { git } from "../../../lib/git.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectFailure, expectSuccess } from "../../helpers/run-here.ts"
@@ -102,8 +103,9 @@ describe.skipIf(process.platform === "win32")("a folder of clones", () => {
     writeFiles(join(folder, "ben"), [[logFile, workPassing(9)]])
     await course.collect(folder)
     expect(course.scores()).toEqual(["ben pending"])
+    expect(course.awaited()).toEqual(["never pushed"])
 
-    const printed = await expectFailure(course.command(), "was never pushed")
+    const printed = await expectFailure(course.command(), "# ben, project 4")
     const id = /submission: (\w+)/.exec(printed)?.[1] ?? ""
 
     course.configure(`times: [{ submission: ${id}, student: ben, time: 2026-01-01 12:00 }]`)
@@ -160,7 +162,7 @@ describe.skipIf(process.platform === "win32")("an uploaded .git", () => {
     ]) {
       expect(textsIn(source)).toEqual(["uploaded"])
     }
-    expect(() => findSubmissions(eve)).toThrow(/single submission|cannot be fetched/)
+    expect(() => findSubmissions(eve)).toThrow(UsageError)
 
     expect(readdirSync(marks)).toEqual([])
   })

@@ -6,6 +6,7 @@ import { createCourse, isCourse, openCourse } from "../../../teach/grade/setting
 import { filesIn, readFiles } from "../../../lib/files.ts"
 import { git } from "../../../lib/git.ts"
 import { root } from "../../../lib/root.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
@@ -36,7 +37,7 @@ describe.skipIf(process.platform === "win32")("grade", () => {
     const course = new CourseFolder()
     await course.collect(source)
     course.configure("scores: [{ student: ada, project: 4, score: 9 of 10, reason: x }]")
-    await expectSuccess(course.command(), "7 → 9 (by hand)")
+    await expectSuccess(course.command(), "7 → 9")
     course.configure("")
     await expectSuccess(course.command(), "9 → 7")
 
@@ -47,19 +48,16 @@ describe.skipIf(process.platform === "win32")("grade", () => {
   test("refuses a folder that is in use for something else, and leaves it as it is", async () => {
     const folder = makeFolder({ "thesis.tex": "{}" })
 
-    await expectUsageError(`grade ${source} 4 --course ${folder}`, "but no course.yaml")
+    await expectUsageError(`grade ${source} 4 --course ${folder}`, "thesis.tex")
     expect([...readFiles(filesIn(".", folder), folder)].map(([, text]) => String(text))).toEqual(["{}"])
   })
 
-  test.each([
-    ["course.yaml", "course.yaml is missing"],
-    ["roster.csv", "roster.csv: no such file"],
-  ])("does not replace a lost %s with a new one", async (file, error) => {
+  test.each(["course.yaml", "roster.csv"])("does not replace a lost %s with a new one", async (file) => {
     const course = new CourseFolder()
     await course.collect(source)
     rmSync(join(course.path, file))
 
-    await expectUsageError(course.command(`${source} 4`), error)
+    await expectUsageError(course.command(`${source} 4`), file)
     expect(existsSync(join(course.path, file))).toBe(false)
   })
 
@@ -69,12 +67,13 @@ describe.skipIf(process.platform === "win32")("grade", () => {
 
     const [result = ""] = filesIn("results", course.path)
     course.write(result, course.read(result).replaceAll("false", "true"))
-    await expectSuccess(course.command("--no-run"), "have not been run")
+    await expectSuccess(course.command("--no-run"), "grades.csv")
+    expect(course.awaited()).toEqual(["not run"])
     expect(course.scores()).toEqual(["ada pending"])
 
     const [collection = ""] = filesIn("submissions/collections", course.path)
     course.write(collection, course.read(collection).replace("ada", "eve"))
-    await expectUsageError(course.command(), "was edited or is damaged")
+    await expectUsageError(course.command(), collection)
   })
 })
 
@@ -83,12 +82,12 @@ test("a course folder cannot be in a kit, even through a link", () => {
   const link = join(makeFolder(), "link")
   symlinkSync(join(kit, "docs"), link, "junction")
 
-  for (const folder of [kit, link]) expect(() => isCourse(join(folder, "course"))).toThrow("inside the kit")
+  for (const folder of [kit, link]) expect(() => isCourse(join(folder, "course"))).toThrow(UsageError)
 })
 
 test("a course folder cannot be where it would be published with the workshop", () => {
   for (const place of [".", "docs/course", "projects/course", "workshop/course-2027"]) {
-    expect(() => isCourse(join(root, place)), place).toThrow("could be published")
+    expect(() => isCourse(join(root, place)), place).toThrow('"course"') // a name that would do
   }
 
   expect(isCourse(join(root, "course-of-a-test"))).toBe(false)

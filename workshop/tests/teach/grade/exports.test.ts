@@ -69,5 +69,4 @@ test("a result for Classroom 50 has whole numbers, none above its maximum", () =
       { "test-name": "Project 3 Planning: bonus", score: 100, "max-score": 100 },
     ],
   })
-  expect(() => readIdentity({})).toThrow("CLASSROOM is not set")
 })

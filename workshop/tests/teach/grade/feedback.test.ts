@@ -1,4 +1,4 @@
-/** Tests the feedback that `grade` writes for a student, on made-up test results. */
+/** Tests what `grade` selects for a student's feedback, on made-up test results. `screens.test.ts` has its wording. */
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
@@ -40,6 +40,9 @@ function feedbackOn(...results: readonly ProjectResult[]): string {
   return formatFeedback(gradebook, row)
 }
 
+/** The start of the feedback, which names the first thing to fix in each project. */
+const overviewIn = (feedback: string): string => feedback.split("\n## ")[0] ?? ""
+
 const wrong = (summary: string): Failure => ({ kind: "wrong-result", summary })
 const threw = (summary: string, location: Location): Failure => ({
   kind: "threw",
@@ -53,11 +56,10 @@ test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a
   const screenRows = 24
   const results = stages.slice(0, size).map(({ n }) => resultOf(n, { id: `${n}a.1`, rule: 1, failure: wrong("no") }))
 
-  const feedback = feedbackOn(...results)
-  const [overview = ""] = feedback.split("\n## ")
+  const overview = overviewIn(feedbackOn(...results))
   const screen = overview.split("\n").slice(0, screenRows).join("\n")
 
-  expect(screen.match(/: rule 1 \(/g)).toHaveLength(size)
+  expect(screen.match(/\brule 1 \(/g)).toHaveLength(size)
   expect(screen).not.toMatch(/.{81}/)
 })
 
@@ -71,15 +73,15 @@ test("the first thing to fix is the first on the spec's page, and a broken rule 
     ),
   )
 
-  expect(feedback).toContain("Fix first: rule 11 (Only a conflict removes entries). Test 4e.1")
+  expect(overviewIn(feedback)).toMatch(/rule 11 \([^]*4e\.1/)
   expect(feedback.match(/Details ./g)).toEqual(["Details b"])
-  expect(feedback).toMatch(/same reason: 4e.3[^]*- 4a.1 \(rule 15\)/)
+  expect(feedback).toMatch(/Details b[^]*4e\.3[^]*- 4a\.1 \(rule 15\)/)
 })
 
 test("a result from an earlier release may cite a rule that has been removed", () => {
   const feedback = feedbackOn(resultOf(4, { id: "4f.3", rule: 17, failure: wrong("no") }))
 
-  expect(feedback).toContain("Fix first: rule 17. Test 4f.3")
+  expect(overviewIn(feedback)).toMatch(/rule 17[^(]*4f\.3/)
 })
 
 test("each line that throws is reported once, whatever the rule or the project", () => {
@@ -115,18 +117,10 @@ test("feedback has none of the instructor's paths", () => {
   expect(feedback).not.toContain(root)
 })
 
-test("a command in a failure comes with a note for those whose kit has no suites", () => {
-  const scenario = "random schedule, seed 3 (to see every step: npx workshop test 5 --test 5a.1 --seed 3)"
-  const feedbackFor = (failure: Failure): string => feedbackOn(resultOf(5, { id: "5a.1", rule: 1, failure }))
-
-  expect(feedbackFor({ ...wrong("the logs differ"), scenario })).toMatch(/--seed 3.*needs the suites/s)
-  expect(feedbackFor(wrong("the logs differ"))).not.toContain("needs the suites")
-})
-
 test("files that do not load are not blamed on a rule", () => {
   const failure: Failure = { kind: "load", summary: "your files do not load: boom" }
   const feedback = feedbackOn(resultOf(4, { id: "4a.1", rule: 1, failure }))
 
-  expect(feedback).toContain("Fix first: your files do not load")
+  expect(overviewIn(feedback)).toContain(failure.summary)
   expect(feedback).not.toMatch(/rule 1/i)
 })

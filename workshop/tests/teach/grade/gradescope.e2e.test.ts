@@ -1,18 +1,21 @@
 /** Tests the autograder that `workshop gradescope` packs, by unpacking and running it as Gradescope does. */
 import { execFileSync } from "node:child_process"
-import { chmodSync, existsSync, readFileSync, symlinkSync } from "node:fs"
+import { chmodSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { beforeAll, describe, expect, test } from "vitest"
 import { writeFiles } from "../../../lib/files.ts"
 import { root } from "../../../lib/root.ts"
+import { passesWithPublicSeeds } from "../../../teach/grade/run/secrets.ts"
 import { childEnvironment } from "../../helpers/clone.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectSuccess } from "../../helpers/run-here.ts"
 import { secretSeeds, secretTests, spy } from "./spy.ts"
 
-const settings = `${secretSeeds}projects: { 4: { due: 2026-12-03 13:00 } }
+const due = "projects: { 4: { due: 2026-12-03 13:00 } }"
+
+const settings = `${secretSeeds}${due}
 extensions: [{ student: Bo, days: 4 }]
 scores: [{ student: Classmate, project: 4, score: 1 of 10, reason: Classmate copied }]`
 
@@ -48,26 +51,26 @@ describe.skipIf(process.platform === "win32" || !existsSync(join(root, ".git")))
 
   beforeAll(async () => {
     const course = await makeCourse()
-    await expectSuccess(`gradescope ${file} 4 --course ${course.path}`, "grades project 4")
+    await expectSuccess(`gradescope ${file} 4 --course ${course.path}`, "project 4")
 
     new AdmZip(file).extractAllTo(source)
     symlinkSync(join(root, "node_modules"), join(source, "node_modules"))
     chmodSync(join(autograder, "bin/npx"), 0o755)
   })
 
-  function submit(text: string, time: string, earlierResults: readonly string[] = []) {
-    const earlier = earlierResults.map((results): object => ({ results: JSON.parse(results) as unknown }))
-    const metadata = JSON.stringify({ created_at: time, users, previous_submissions: earlier })
-    writeFiles(
-      autograder,
-      Object.entries({ "submission/04-the-log/index.ts": text, "submission_metadata.json": metadata }),
-    )
+  const metadataFile = join(autograder, "submission_metadata.json")
+  const resultsFile = join(autograder, "results/results.json")
 
+  function submit(text: string, time: string, earlierResults: readonly string[] = []): void {
+    const earlier = earlierResults.map((results): object => ({ results: JSON.parse(results) as unknown }))
+    writeFileSync(metadataFile, JSON.stringify({ created_at: time, users, previous_submissions: earlier }))
+    writeFiles(autograder, [["submission/04-the-log/index.ts", text]])
+  }
+
+  function runAutograder(): string {
     const PATH = `${join(autograder, "bin")}:${process.env.PATH ?? ""}`
     const env = { ...childEnvironment(), AUTOGRADER: autograder, PATH }
-    const printed = execFileSync("bash", [join(source, "run_autograder")], { env, encoding: "utf8" })
-
-    return { printed, results: readFileSync(join(autograder, "results/results.json"), "utf8") }
+    return execFileSync("bash", [join(source, "run_autograder")], { env, encoding: "utf8" })
   }
 
   test("has the settings and the private tests, and nothing about a student's work or score", () => {
@@ -82,27 +85,33 @@ describe.skipIf(process.platform === "win32" || !existsSync(join(root, ".git")))
     expect(zip.readAsText("course/course.yaml")).not.toMatch(/classmate/i)
   })
 
-  test("runs the private tests and keeps them private, and counts a pair's extension and best submission", () => {
-    const { printed, results } = submit(spy, "2026-12-09T11:00:00.000000-07:00")
+  test("runs the private tests and keeps them private, and counts a pair's extension and best submission", async () => {
+    submit(spy, "2026-12-09T11:00:00.000000-07:00")
+    const printed = runAutograder()
+    const results = readFileSync(resultsFile, "utf8")
 
-    expect(results).toMatch(/with the extension, was 2026-12-07 13:00 .* 2 days late. That costs 20%/)
-    expect(results).toMatch(/I saw: .*4p.1 a private test by your instructor\\n\\nRule 1 /)
-    expect(results).toContain("It passes with the public seeds")
+    expect(results).toMatch(/2026-12-07 13:00.*2 days.*20%/)
+    expect(results).toMatch(/I saw: .*4p\.1 .*Rule 1 /)
+    expect(results).toContain(passesWithPublicSeeds)
     expect(printed + results).not.toMatch(/SECRET|271828/)
 
-    const scoreIn = (json: string): number => Number(/"score": ([\d.]+)/.exec(json)?.[1])
-    const worse = submit("const = 1", "2026-12-10T11:00:00-07:00", [results]).results
+    // The second submission needs no private tests, and so no second run of the whole autograder.
+    submit("const = 1", "2026-12-10T11:00:00-07:00", [results])
+    const course = new CourseFolder(`${due}\nextensions: [{ student: bo@x, days: 4 }]`)
+    await expectSuccess(course.command(`${metadataFile} 4 --gradescope ${resultsFile}`), "0 of 10")
+    const worse = readFileSync(resultsFile, "utf8")
 
+    const scoreIn = (json: string): number => Number(/"score": ([\d.]+)/.exec(json)?.[1])
     expect(scoreIn(results)).toBeGreaterThan(0)
     expect(scoreIn(worse)).toBe(scoreIn(results))
-    expect(worse).toContain("Your submission of 2026-12-09 13:00 counts")
+    expect(worse).toContain("2026-12-09 13:00")
   })
 })
 
 test.skipIf(process.platform === "win32")(
   "in an export, unchanged work has the time at which it first came",
   async () => {
-    const course = new CourseFolder("projects: { 4: { due: 2026-12-03 13:00 } }")
+    const course = new CourseFolder(due)
     const about = "submission_1:\n  :submitters:\n  - :name: Al\n  :created_at: 2026-12-20 18:00:00 Z\n"
     const exportWith = (metadata: string) =>
       makeFolder({ "submission_metadata.yml": metadata, "submission_1/index.ts": workPassing(10) })
@@ -110,7 +119,7 @@ test.skipIf(process.platform === "win32")(
     await course.collect(exportWith(about))
     expect(course.scores()).toEqual(["Al 5"])
 
-    const history = await expectSuccess(course.command("--history Al"), "17 days late")
+    const history = await expectSuccess(course.command("--history Al"), "17 days")
     const id = /[0-9a-f]{16}(?=:)/.exec(history)?.[0] ?? ""
     const note = `{ project: 4, submission: ${id}, time: ${Date.parse("2026-12-01")}, share: 1.0 }`
 

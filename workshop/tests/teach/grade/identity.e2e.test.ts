@@ -8,6 +8,7 @@ import { writeOut } from "../../../teach/grade/out/write-out.ts"
 import { findPeople, foldCase, formatPerson, takeName, type Person } from "../../../teach/people/person.ts"
 import { git } from "../../../lib/git.ts"
 import { root } from "../../../lib/root.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
 import { collection, entry, gradebookOf, person, totalsOf } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 
@@ -55,12 +56,13 @@ test("Gradescope: two students of one name, a pair, and a student in two submiss
   const li = person("Wei Li", "18", "li@example.edu")
 
   expect(work).toMatchObject([
-    { authors: [person("Gone")], incomplete: "the export has no folder submission_4" },
+    { authors: [person("Gone")] },
     { authors: [wei, joerg], time: Date.parse("2026-12-03T18:00:01.394Z") },
     { authors: [li], time: Date.parse("2026-12-03T18:00:00Z") },
     { authors: [li], time: Date.parse("2026-12-02T10:00:00Z") },
   ])
-  expect(() => findSubmissions(makeFolder({ "submission_metadata.yml": "a: [" }))).toThrow("as Gradescope writes it")
+  expect(work[0]?.incomplete).toContain("submission_4")
+  expect(() => findSubmissions(makeFolder({ "submission_metadata.yml": "a: [" }))).toThrow(UsageError)
 })
 
 test("every student gets a folder of their own that is valid on every system", () => {
@@ -160,7 +162,7 @@ test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and ma
   expect(mail(roster)).toBe("a@x # Bo: 0 of 0\nb@x # Bo: 0 of 0\n")
   expect(readFileSync(join(out, "grades.csv"), "utf8")).toMatch(/^student,id,email,.*\r\nBo,01,a@x,/)
 
-  expect(() => mail(`${roster}Cy,,`)).toThrow('"Cy" has no email address')
+  expect(() => mail(`${roster}Cy,,`)).toThrow('"Cy"')
 })
 
 test.skipIf(process.platform === "win32")("push.sh pushes nothing to a repository that students share", () => {
@@ -174,7 +176,7 @@ test.skipIf(process.platform === "win32")("push.sh pushes nothing to a repositor
   const script = join(root, "workshop/teach/integrations/feedback/push.sh")
   const push = () => execFileSync("sh", [script, "grades", "clones"], { cwd: folder, stdio: "pipe" })
 
-  expect(push).toThrow("several students share this repository")
+  expect(push).toThrow("class.git")
   expect(git(join(folder, "class.git"), ["branch"])).toBe("")
 })
 
@@ -213,5 +215,5 @@ test("aliases cannot make two of Moodle's participants one student", () => {
   ]
   const settings = "aliases:\n  Participant 1: ada\n  Participant 2: ada"
 
-  expect(() => totalsOf({ collections, settings })).toThrow(/course.yaml:4: .* cannot both be ada/)
+  expect(() => totalsOf({ collections, settings })).toThrow(/course.yaml:4: .*\bada\b/)
 })

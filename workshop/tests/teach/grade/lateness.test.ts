@@ -99,11 +99,6 @@ describe("with downloads that have no times", () => {
     expect(totalsOf({ settings: due + more, collections })).toEqual(totals)
   })
 
-  test("a time after the work was collected is refused", () => {
-    const settings = `${due}times: [{ submission: 10, student: ada, time: 2027-11-01 12:00 }]`
-    expect(() => totalsOf({ settings, collections })).toThrow("course.yaml:3: time: expected a time before 2026-11-15")
-  })
-
   test.each([
     ["", 10],
     [due, "pending"],

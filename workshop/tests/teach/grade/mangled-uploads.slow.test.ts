@@ -6,15 +6,16 @@ import { Header } from "tar"
 import { expect, test } from "vitest"
 import { removeTempFolder } from "#host/temp-folders"
 import { isGiven } from "../../../course/project-files.ts"
-import { countStubs, readSkeletons } from "../../../course/skeletons.ts"
+import { readSkeletons } from "../../../course/skeletons.ts"
 import { parseStage, type Stage } from "../../../course/stages.ts"
+import { memoize } from "../../../lib/memoize.ts"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { gradeOne } from "../../../teach/grade/grade-one.ts"
 import type { Graders } from "../../../teach/grade/run/graders.ts"
-import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { defaultCourse } from "../../../teach/grade/settings/course-folder.ts"
 import { resultWith } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import { writtenByStudent } from "../../helpers/student-work.ts"
 import { zip } from "./uploads.ts"
 
 type File = readonly [path: string, bytes: Buffer]
@@ -22,17 +23,17 @@ type File = readonly [path: string, bytes: Buffer]
 const skeletonOf = ({ name }: Stage): readonly File[] =>
   Object.entries(readSkeletons(`projects/${name}`)).map(([path, text]) => [path, Buffer.from(text)])
 
-/** The files that a student has written: the reference's, and a helper that no skeleton has. */
-function workOn(stage: Stage): readonly File[] {
-  const reference = referenceSubmission(undefined)
+/** The files that a student has written, with a helper that no skeleton has. */
+const workOn = memoize((stage: Stage): readonly File[] => {
+  const written = writtenByStudent(stage.name)
   const own = skeletonOf(stage).filter(([path]) => !isGiven(path))
 
   const files = own.map(([path, skeleton]): File => {
-    const solution = `import "${path.includes("/optional/") ? ".." : "."}/helper.ts"\n${String(reference.get(path))}`
-    return [path, countStubs(String(skeleton)) > 0 ? Buffer.from(solution) : skeleton]
+    const text = written.get(path)
+    return [path, text === undefined ? skeleton : Buffer.from(`import "./helper.ts"\n${text}`)]
   })
   return [...files, [`projects/${stage.name}/helper.ts`, Buffer.from("export const help = 1\n")]]
-}
+})
 
 /** Stands in for the suites, and is stricter: it gives nothing unless each file is in its place, with its text. */
 const graders: Graders = {

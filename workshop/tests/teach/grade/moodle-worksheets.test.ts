@@ -47,7 +47,7 @@ test("a kept worksheet that is damaged is an error", () => {
   expect(store.read().worksheets).toHaveLength(1)
 
   for (const path of filesIn("results", folder)) writeFileSync(join(folder, path), "Identif")
-  expect(() => store.read()).toThrow(/roster\.\w+\.csv was edited or is damaged/)
+  expect(() => store.read()).toThrow(/roster\.\w+\.csv/)
 })
 
 test("a student's feedback stays in one folder, although each worksheet gives them another id", () => {

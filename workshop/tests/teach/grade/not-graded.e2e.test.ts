@@ -6,7 +6,7 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
-import { openPrivate } from "../../../teach/grade/settings/private.ts"
+import { skeletonOf } from "../../../course/skeletons.ts"
 import { writeFiles } from "../../../lib/files.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { parsePs } from "../../../test-runner/timeouts/processes.ts"
@@ -14,15 +14,17 @@ import { expectFailure } from "../../helpers/run-here.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import { studentFile } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 
 const stage = parseStage("4")
 const index = "projects/04-the-log/index.ts"
-const solution = String(referenceSubmission(undefined).get(index))
+const correct = studentFile(index)
 const config = { timeLimits: { computing: 300, waiting: 300 }, thoroughness: 0.1 }
 
-/** The reference's project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
+/** A correct project 4, with code that `lastIndex` runs first. Test 4a.3 calls it, and 4a.4 does not. */
 function submissionThatRuns(code: string) {
-  const text = solution.replace("  return base.index + entries.length\n", (line) => `${code}\n${line}`)
+  const text = correct.replace("  return log.base.index + log.entries.length\n", (line) => `${code}\n${line}`)
   return new Map([[index, Buffer.from(`import * as fs from "node:fs"\n${text}`)]])
 }
 
@@ -53,7 +55,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
       submissionThatRuns("for (;;);"),
       onlyTests("4a.3", "4b.1"),
     )
-    expect(tests.at(-1)?.failure?.summary).toBe("not run: the project had used up its 1 s")
+    expect(tests.at(-1)).toMatchObject({ id: "4b.1", failure: { kind: "cpu-timeout" } })
   })
 
   // The process then either waits in vain or dies, depending on whether bubblewrap still holds the same pipe open.
@@ -68,7 +70,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
 
   test("slow code that passes its required tests does not run out of time", async () => {
     const sleep = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)"
-    const files = new Map([[index, Buffer.from(`${sleep}\n${solution}`)]]) // it is loaded again for each test
+    const files = new Map([[index, Buffer.from(`${sleep}\n${correct}`)]]) // it is loaded again for each test
 
     const tests = await makeGrader({ seconds: 2 }).grade(stage, files, (all) => all.slice(0, 9))
     expect(tests.filter(({ failure }) => failure)).toEqual([])
@@ -77,23 +79,13 @@ describe.skipIf(process.platform === "win32")("grading", () => {
   test("an infinite loop in one chapter does not use up the time of another", async () => {
     const path = "projects/11-the-rest-of-raft/backtracking.ts"
     const files = new Map(referenceSubmission(undefined))
-    files.set(path, Buffer.from(String(files.get(path)).replace("const stepped", "for (;;);\nconst stepped")))
+    files.set(path, Buffer.from(replaced(studentFile(path), "const stepped", "for (;;);\nconst stepped")))
 
-    const selected = onlyTests("11b.1", "11b.2", "11b.3", "11g.1")
-    const tests = await makeGrader({ seconds: 4 }).grade(parseStage("11"), files, selected)
+    const selected = onlyTests("11b.1", "11b.2", "11g.1")
+    const tests = await makeGrader({ seconds: 3 }).grade(parseStage("11"), files, selected)
 
-    expect(tests.map(({ failure }) => failure?.summary).join()).toContain("not run")
+    expect(tests.map(({ failure }) => failure?.summary).join()).toMatch(/\b3 s\b/)
     expect(tests.at(-1)).toMatchObject({ id: "11g.1", failure: undefined })
-  })
-
-  test("a test that throws on the reference solution too is not the student's fault", async () => {
-    const test = `import { test, group } from "#suite"
-      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("a mistake in the test") }))`
-    const grader = makeGrader({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
-
-    await expect(grader.grade(stage, submissionThatRuns(""), onlyTests("4p.1"))).rejects.toThrow(
-      /the reference solution fails test 4p.1.*a mistake/,
-    )
   })
 
   test("a project cannot avoid being graded by claiming another language", async () => {
@@ -108,7 +100,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     const source = makeFolder({ "ann/projects/03-planning/index.ts": "" })
     writeFiles(join(source, "bo"), referenceSubmission("python"))
     const course = new CourseFolder()
-    const advice = /under "trusted".* - [0-9a-f]{16} # bo, project 4/
+    const advice = /"trusted".* - [0-9a-f]{16} # bo, project 4/
 
     await expectFailure(course.command(`${source} 4`), advice)
     await expectFailure(course.command(), advice)
@@ -117,12 +109,13 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     expect(course.read("out/students/bo/feedback.md")).toMatch(/^# bo: pending(?![^]*trust)/)
   })
 
-  test("why a submission could not be graded is neither stored nor told to the student", async () => {
+  test("a test that throws on the reference solution too gives no result, and the student is not told why", async () => {
     const test = `import { test, group } from "#suite"
       group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("SECRET") }))`
     const course = new CourseFolder("", { "tests/04-the-log/own.test.ts": test })
+    const source = makeFolder({ "al/index.ts": `${skeletonOf(index)}// begun\n` })
 
-    await expectFailure(course.command(`${makeFolder({ "al/index.ts": solution })} 4`), /could not be graded.*SECRET/)
+    await expectFailure(course.command(`${source} 4`), /al, project 4.*4p\.1.*SECRET/)
 
     expect(course.scores()).toEqual(["al pending"])
     expect(course.read("out/students/al/feedback.md")).not.toContain("SECRET")

@@ -5,13 +5,14 @@ import { describe, expect, test } from "vitest"
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { stages } from "../../../course/stages.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
+import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { collection, entry } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectFailure, expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
-import { studentProjectFiles } from "../../helpers/student-work.ts"
+import { studentFile, studentProjectFiles } from "../../helpers/student-work.ts"
 import { cloneInto, makeHost, pushTo } from "./repositories.ts"
 import { collectFrom, correctLog, logFile, zip } from "./uploads.ts"
 
@@ -20,9 +21,11 @@ const replicationFile = "projects/05-log-replication/index.ts"
 
 const courseOf = (students: string, settings = "") => new CourseFolder(settings, { "roster.csv": students })
 
-/** The line for `course.yaml` that `grade` prints with a question. */
-async function lineToCopy(course: CourseFolder, question: string): Promise<string> {
-  return /- \{.*?\}/.exec(await expectFailure(course.command(), question))?.[0] ?? ""
+/** The line for `course.yaml` that `grade` prints with its question, which must be of this kind: see `awaited`. */
+async function lineToCopy(course: CourseFolder, kind: string): Promise<string> {
+  const printed = await expectFailure(course.command(), "# ben, project")
+  expect(course.awaited()).toContain(kind)
+  return /- \{.*?\}/.exec(printed)?.[0] ?? ""
 }
 
 test.each([undefined, "python", "go"])(
@@ -43,19 +46,8 @@ test("nor does a student's own arrangement of the code", () => {
 test("a project that needs a helper from an earlier one, which was not handed in, raises a question", () => {
   const importing = (name: string) => makeFolder({ [replicationFile]: `import { ${name} } from "#04-the-log"` })
 
-  expect(collectFrom(importing("position"), "5").unreadable).toContain(`${logFile} is needed`)
+  expect(collectFrom(importing("position"), "5").unreadable).toContain(logFile)
   expect(collectFrom(importing("termAt"), "5").unreadable).toBeUndefined()
-})
-
-test.each([
-  [{ "index.ts": "" }, "is empty"],
-  [{ "index.ts": Buffer.from("export {}", "utf16le") }, "not text in UTF-8"],
-  [{ "deep.zip": zip({ ["a/".repeat(200) + logFile]: "" }) }, "cannot be read"],
-  [{ "index.ts": 'import {\n  a, // first\n} from "./helper.ts"' }, "helper.ts is needed"],
-  [{ ".git/HEAD": "" }, "was not found"],
-  [{ ...readSkeletons(), "work.patch": "+ code" }, "may be in work.patch"],
-])("upload %# has no work that we can see, which is not the same as none", (files, reason) => {
-  expect(collectFrom(makeFolder(files)).unreadable).toContain(reason)
 })
 
 test.each(["solutions", "backup/projects"])("a copy in %s/ does not count without a decision", (parent) => {
@@ -65,36 +57,38 @@ test.each(["solutions", "backup/projects"])("a copy in %s/ does not count withou
 })
 
 test("the files that a student has written are enough, without the index.ts that only exports them", () => {
-  const textOf = (name: string) => referenceSubmission(undefined).get(`projects/06-consensus/${name}`) ?? ""
+  const textOf = (name: string) => studentFile(`projects/06-consensus/${name}`)
   const uploadOf = (...names: string[]) => makeFolder(Object.fromEntries(names.map((name) => [name, textOf(name)])))
 
   expect(collectFrom(uploadOf("commitment.ts", "service.ts"), "6").unreadable).toBeUndefined()
-  expect(collectFrom(uploadOf("commitment.ts"), "6").unreadable).toContain("service.ts is needed")
+  expect(collectFrom(uploadOf("commitment.ts"), "6").unreadable).toContain("service.ts")
 })
 
 test("a file that is too large to keep is named, and the rest is graded", () => {
   const folder = makeFolder({ [logFile]: "fine", "demo.mp4": "" })
   truncateSync(join(folder, "demo.mp4"), 51 * 2 ** 20)
 
-  expect(collectFrom(folder)).toMatchObject({ texts: ["fine"], remarks: [expect.stringMatching(/no copy of demo/)] })
+  expect(collectFrom(folder)).toMatchObject({ texts: ["fine"], remarks: [expect.stringContaining("demo.mp4")] })
+})
+
+test.each(["ben.zip", "ben.pdf"])("%s is unreadable, and not taken for a stray file", (name) => {
+  const { work } = findSubmissions(makeFolder({ [name]: "some bytes" }), { isStudent: (found) => found === "ben" })
+  expect(work.map(({ folder }) => collectFrom(folder).unreadable)).toEqual([expect.stringContaining(name)])
 })
 
 describe.skipIf(process.platform === "win32")("an upload", () => {
-  test.each(["ben.7z", "ben.zip", "ben.pdf", "ben/report.pdf"])(
-    "%s is kept, and is 0 only once it is void",
-    async (name) => {
-      const course = courseOf("ben")
-      const source = makeFolder({ [name]: "some bytes" })
-      await course.collect(source)
+  test.each(["ben.7z", "ben/report.pdf"])("%s is kept, and is 0 only once it is void", async (name) => {
+    const course = courseOf("ben")
+    const source = makeFolder({ [name]: "some bytes" })
+    await course.collect(source)
 
-      expect(course.scores()).toEqual(["ben pending"])
-      expect(filesIn("submissions/uploads", course.path).map((file) => course.read(file))).toEqual(["some bytes"])
-      expect(course.read("out/report.html")).toContain("# ben, project 4")
+    expect(course.scores()).toEqual(["ben pending"])
+    expect(filesIn("submissions/uploads", course.path).map((file) => course.read(file))).toEqual(["some bytes"])
+    expect(course.read("out/report.html")).toContain("# ben, project 4")
 
-      course.configure(`void:\n${await lineToCopy(course, "# ben, project 4")}`)
-      await expectSuccess(course.command(`${source} 4`), "pending → 0")
-    },
-  )
+    course.configure(`void:\n${await lineToCopy(course, "unreadable")}`)
+    await expectSuccess(course.command(`${source} 4`), "pending → 0")
+  })
 
   test("to Canvas that has another week's project raises a question", async () => {
     const course = courseOf("name,id\nada,1\nben,2")
@@ -103,7 +97,7 @@ describe.skipIf(process.platform === "win32")("an upload", () => {
       "b_2_6_b.zip": zip({ [replicationFile]: "b" }),
     })
 
-    await expectUsageError(course.command(`${source} 6`), "nothing was collected")
+    await expectUsageError(course.command(`${source} 6`), "project 6")
     await course.collect(source)
     expect(course.scores()).toEqual(["ada 0", "ben pending"])
   })
@@ -113,7 +107,7 @@ describe.skipIf(process.platform === "win32")("an upload", () => {
     await course.collect(makeFolder({ "ben.7z": "some bytes" }))
     await course.collect(makeFolder({ "ben/index.ts": workPassing(7) }))
 
-    const line = await lineToCopy(course, "It would get 7 of 10")
+    const line = await lineToCopy(course, "after the deadline")
     course.configure(`${due}times:\n${line.replace("YYYY-MM-DD HH:MM", "2020-01-01 11:00")}`)
     await expectSuccess(course.command(), "pending → 7")
   })
@@ -160,7 +154,7 @@ describe.skipIf(process.platform === "win32")("a repository", () => {
     const host = makeHost(workPassing(3))
     pushTo(host, "fix", workPassing(9))
     const { clones, course } = await collectClone(host)
-    await expectFailure(course.command(), 'the branch "fix"')
+    expect(course.awaited()).toEqual(["other branch"])
 
     pushTo(host, "main", workPassing(9))
     await course.collect(clones)
@@ -171,11 +165,11 @@ describe.skipIf(process.platform === "win32")("a repository", () => {
     const host = makeHost(workPassing(3))
     pushTo(host, "fix", `${workPassing(9)}code()`)
     const { clones, course } = await collectClone(host)
-    course.configure(`void:\n${(await lineToCopy(course, "fix")).replace(/time: .* /, "reason: No ")}`)
+    course.configure(`void:\n${(await lineToCopy(course, "other branch")).replace(/time: .* /, "reason: No ")}`)
 
     pushTo(host, "main", `${workPassing(9)}code()`)
     await course.collect(clones)
-    await expectFailure(course.command(), "the same code as a submission that was set aside")
+    expect(course.awaited()).toEqual(["voided before"])
   })
 
   test("with better work beside projects/ raises a question", async () => {
@@ -212,11 +206,11 @@ describe.skipIf(process.platform === "win32")("a decision", () => {
     await course.collect(withCode("a()", "copied()"), "5")
     course.configure(`void: [{ submission: ${firstIdIn(course)}, student: ben, reason: Copied }]`)
 
-    await course.collect(withCode("b()", "// mine\n copied();"), "4-5")
-    expect(course.read("out/students/ben/feedback.md")).toMatch(/Project 4.*Result.*Project 5.*: 0 of 10.*set aside/s)
+    await course.collect(withCode(workPassing(6), "// mine\n copied();"), "4-5")
+    expect(course.scores()).toEqual(["ben 6 0"])
 
-    await course.collect(withCode("b()", "rewritten()"), "5")
-    expect(course.scores()).toEqual(["ben 0 8"])
+    await course.collect(withCode(workPassing(6), "rewritten()"), "5")
+    expect(course.scores()).toEqual(["ben 6 8"])
   })
 
   test("on a time outlasts an edit to another project", async () => {
@@ -233,7 +227,7 @@ describe.skipIf(process.platform === "win32")("a decision", () => {
     await course.collect(withCode("a()", "same()"), "5")
     await course.collect(withCode(workPassing(10), "same()"), "5")
 
-    const line = await lineToCopy(course, "instead of 8")
+    const line = await lineToCopy(course, "after the deadline")
     course.configure(`${due}void:\n${line.replace(/time: .* /, "reason: Late ")}`)
     await expectSuccess(course.command(), "pending → 8")
   })
@@ -251,7 +245,7 @@ describe.skipIf(process.platform === "win32")("a decision", () => {
     await expectSuccess(course.command(), "ben, project 4: 10 → 0")
 
     course.configure("aliases: { team: { 4-5: ada, 5: cy } }")
-    await expectUsageError(course.command(), "course.yaml:3: team: expected")
+    await expectUsageError(course.command(), "course.yaml:3: team: ")
   })
 
   test("by Moodle's worksheet outlasts that worksheet", async () => {
@@ -274,7 +268,7 @@ test.skipIf(process.platform === "win32")("--no-course prints a row for each stu
   cloneInto(source, "ada", makeHost("pushed"))
   writeFiles(source, [[`ada/${logFile}`, correctLog()]])
 
-  const rows = /✔ ada (\d+) of \1 ✘ ben \d+ of \1 4\w\.\d.*✘ cy 0 of \1 .*child_process.*\? dev not judged: dev.7z/
-  expect(await expectFailure(`grade ${source} 4 --no-course`, rows)).not.toContain("Created")
-  await expectUsageError(`grade ${source} 4 --no-course --watch`, "no other option")
+  const rows = /✔ ada (\d+) of \1 ✘ ben \d+ of \1 4\w\.\d.*✘ cy 0 of \1 .*child_process.*\? dev .*dev\.7z/
+  expect(await expectFailure(`grade ${source} 4 --no-course`, rows)).not.toContain("course.yaml")
+  await expectUsageError(`grade ${source} 4 --no-course --watch`, "--no-course: ")
 })

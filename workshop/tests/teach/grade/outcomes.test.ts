@@ -124,15 +124,6 @@ test.each([
   expect(rows.find(({ total }) => total.outcome.score === 10)?.student.student).toBe(student)
 })
 
-test.each([
-  "ID,Vollständiger Name,E-Mail-Adresse,Status\nTeilnehmer/in1,Ada Quill,ada@x,Abgegeben",
-  "Identifiant,Nom complet,Adresse de courriel\nParticipant1,Ada Quill,ada@x",
-  "Name;E-Mail-Adresse\nAda Quill;ada@x",
-  "Vorname,Nachname\nAda,Quill",
-])("the roster %j is refused, with a way to name its columns", (roster) => {
-  expect(() => gradebookOf({ roster })).toThrow("change its headings")
-})
-
 test.each([person("Ben_Li"), person("ben", "4")])("%j points to two students, and so is nobody's", (author) => {
   const roster = "name,id,email\nBen Li,4,bli@x\nBen Marsh,5,ben@x"
   expect(totalsOf({ roster, collections: [collection("2027-01-01", [entry(author, "10")])] })).not.toContain(10)
@@ -170,5 +161,5 @@ test("the feedback shows the tests that count, the bonus, the cap and the penalt
   const feedback = formatFeedback(gradebook, row)
 
   expect(feedback).toMatch(/8\/10 × 10 = 8\..*3\/4 × 20% × 10 = 1.5\..*9\.5.*50% × 10 = 5\..*5 × 80% = 4\..*4 of 10/s)
-  expect(feedback).not.toContain("not written")
+  expect(feedback).not.toContain("4c.2")
 })

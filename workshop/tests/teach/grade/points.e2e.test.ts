@@ -1,10 +1,11 @@
 /** Tests that the reference solutions earn all points in the sandbox, and how tests become points. */
 import { cpSync } from "node:fs"
 import { join } from "node:path"
-import { expect, test } from "vitest"
+import { afterAll, expect, test } from "vitest"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import { stateOf } from "../../../teach/grade/out/sentences.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
 import { pointsFor } from "../../../teach/grade/score/points.ts"
 import { toTestRecord, withWhatCounts } from "../../../teach/grade/run/test-records.ts"
 import { optionalRules } from "../../../course/required.ts"
@@ -13,13 +14,16 @@ import { parseStage, stages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { gradeTests } from "../../helpers/course.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
-import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
+import { graderOptions, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectSuccess } from "../../helpers/run-here.ts"
 
+const grader = new SubmissionGrader(graderOptions)
+afterAll(() => grader.close())
+
 // A trivial test counts only with another test of its group, so a new group with only trivial tests would lose points.
 test.each(stages)("passing every test of project $n earns all its points", async (stage) => {
-  const tests = await makeGrader().testsOf(stage)
+  const tests = await grader.testsOf(stage)
   const records = tests.map((info) => toTestRecord({ ...info, failure: undefined }))
 
   const { share } = pointsFor(withWhatCounts(stage, records), { bonusPercent: 0, unsafeCapPercent: 50 })
@@ -27,37 +31,26 @@ test.each(stages)("passing every test of project $n earns all its points", async
   expect(share).toBe(1)
 })
 
-test.each(["1", "5"])(
-  "in the sandbox, the reference solution to project %s passes a test from each group",
-  async (n) => {
-    const stage = parseStage(n)
-    const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
-    const tests = await makeGrader().grade(stage, files, (all) => all.filter(({ id }) => id.endsWith(".1")))
+test.each<{ n: string; more: string[] }>([
+  { n: "1", more: ["1b.23", "1b.25", "1b.26"] }, // these speed up the server's timers and block its writes
+  { n: "5", more: [] },
+])("in the sandbox, the reference solution to project $n passes a test from each group", async ({ n, more }) => {
+  const stage = parseStage(n)
+  const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
+  const isSelected = (id: string): boolean => id.endsWith(".1") || more.includes(id)
+  const tests = await grader.grade(stage, files, (all) => all.filter(({ id }) => isSelected(id)))
 
-    expect(tests.filter(({ failure }) => failure)).toEqual([])
-  },
-)
+  expect(tests.map(({ id }) => id)).toEqual(expect.arrayContaining(more))
+  expect(tests.filter(({ failure }) => failure)).toEqual([])
+})
 
 test("in the sandbox, where built-ins are frozen, the reference client passes the tests that replace clocks and timers", async () => {
-  const tests = await makeGrader().grade(
-    parseStage("10"),
-    referenceSubmission(undefined),
-    onlyTests("10f.12", "10f.14"),
-  )
+  const tests = await grader.grade(parseStage("10"), referenceSubmission(undefined), onlyTests("10f.12", "10f.14"))
   expect(tests.map(({ failure }) => failure)).toEqual([undefined, undefined])
 })
 
-test("in the sandbox, a server that hangs up properly passes the tests that speed up its timers and block its writes", async () => {
-  const tests = await makeGrader().grade(
-    parseStage("1"),
-    referenceSubmission(undefined),
-    onlyTests("1b.23", "1b.25", "1b.26"),
-  )
-  expect(tests.map(({ failure }) => failure)).toEqual([undefined, undefined, undefined])
-})
-
 test("a suite that loads Rafts works in the sandbox", async () => {
-  const tests = await makeGrader().grade(parseStage("8"), referenceSubmission(undefined), onlyTests("8h.1"))
+  const tests = await grader.grade(parseStage("8"), referenceSubmission(undefined), onlyTests("8h.1"))
   expect(tests).toMatchObject([{ id: "8h.1", failure: undefined }])
 })
 
@@ -71,11 +64,11 @@ test.skipIf(process.platform === "win32")(
     }
     const course = new CourseFolder()
 
-    await expectSuccess(course.command(`${source} 4`), "Ran 2 submissions")
+    await expectSuccess(course.command(`${source} 4`), "grades.csv")
     expect(course.scores()).toEqual(["projects 0", "solutions 10"])
 
     course.configure("projects: { 4: { points: 20 } }")
-    expect(await expectSuccess(course.command(), "solutions, project 4: 10 → 20")).not.toContain("Ran")
+    await expectSuccess(course.command("--no-run"), "solutions, project 4: 10 → 20")
   },
 )
 

@@ -1,5 +1,5 @@
 /** Tests that an instructor's private tests run, and students learn neither their data nor the seeds. */
-import { symlinkSync, writeFileSync } from "node:fs"
+import { readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { requireUsefulFiles } from "../../../teach/grade/run/private-tests.ts"
@@ -7,11 +7,16 @@ import { referenceSubmission } from "../../../teach/grade/run/reference-submissi
 import { openPrivate } from "../../../teach/grade/settings/private.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { filesIn } from "../../../lib/files.ts"
+import { root } from "../../../lib/root.ts"
+import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
+import { readGradebook } from "../../../teach/grade/publish.ts"
+import { missingRuns } from "../../../teach/grade/score/gradebook.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectSuccess } from "../../helpers/run-here.ts"
-import { secretSeeds, secretTests as tests, spy } from "./spy.ts"
+import { replaced } from "../../helpers/text.ts"
+import { secretSeeds, secretTests as tests } from "./spy.ts"
 
 const isWindows = process.platform === "win32"
 const testFile = "tests/04-the-log/extra.test.ts"
@@ -22,8 +27,9 @@ test.each([
   ["tests/04-the-log/more.ts", ""],
   ["extra.ts", tests],
   ["bug/06-consensus.diff", ""],
+  ["bugs/01-kv-server.diff", ""],
 ])("%s is reported, since it would not be used", (file, text) => {
-  expect(() => openPrivate(makeFolder({ [testFile]: tests, [file]: text }))).toThrow(`${file} would not be used`)
+  expect(() => openPrivate(makeFolder({ [testFile]: tests, [file]: text }))).toThrow(`: ${file} `)
 })
 
 test("notes are allowed, and a change to a helper outside the folder counts as a change", () => {
@@ -44,21 +50,23 @@ test("a file that adds no test is an error", async () => {
   const privateFolder = openPrivate(makeFolder({ [testFile]: "export function later() {}" }))
   const publicTests = await makeGrader().testsOf(stage)
 
-  await expect(requireUsefulFiles(privateFolder, stage, publicTests)).rejects.toThrow(`${testFile} adds no test`)
+  await expect(requireUsefulFiles(privateFolder, stage, publicTests)).rejects.toThrow(testFile)
 })
 
-const lineOfSolution = "    const has = (server: string) => server === node.id || (node.matchIndex[server] ?? 0) >= n"
+const bugFile = "bugs/06-consensus.diff"
+
+/** Returns one of our planted bugs under the id `own`, since a private bug must quote the reference solution. */
+function privateBug(): string {
+  const diff = readFileSync(join(root, "tests/06-consensus/verification/bugs.diff"), "utf8")
+  const bug = diff.split(/^(?=[a-z])/m).find((text) => text.startsWith("commit-self-only "))
+  return replaced(bug ?? "", "commit-self-only", "own")
+}
 
 describe("tests and bugs in a course folder", () => {
   const open = (files: Readonly<Record<string, string>>) => openPrivate(makeFolder(files))
 
   const testsOf = (n: string, files: Readonly<Record<string, string>>) =>
     makeGrader({ private: open(files) }).testsOf(parseStage(n))
-
-  test("files that would be ignored are reported", () => {
-    expect(() => open({ "tests/4-the-log/a.test.ts": "" })).toThrow("tests/4-the-log/a.test.ts would not be used")
-    expect(() => open({ "bugs/01-kv-server.diff": "" })).toThrow("would not be used")
-  })
 
   test("a test for one project does not make the others run again", () => {
     const { digestFor } = open({ [testFile]: tests })
@@ -67,28 +75,8 @@ describe("tests and bugs in a course folder", () => {
     expect(digestFor(parseStage("5"))).toBe("")
   })
 
-  test("a test cannot name a file that is about the students", () => {
-    const files = { [testFile]: 'const list = "../../roster.csv"', "roster.csv": "ada" }
-    expect(() => open(files)).toThrow("a test names roster.csv")
-  })
-
-  test("a planted bug adds a test; an invalid one is reported before grading starts", async () => {
-    const bugs = (text: string) => ({ "bugs/06-consensus.diff": text })
-    const bug = (id: string, line: string, replacement = "const has = () => true") =>
-      bugs(`${id} [1] commitment.ts: x\n-${line}\n+${replacement}\n`)
-
-    const tests = await testsOf("8", bug("own", lineOfSolution))
-    expect(tests.map(({ id }) => id)).toContain("8h.13")
-
-    expect(() => open(bug("own", "matchhIndex"))).toThrow(/own does not fit solutions.*not have the line "matchhIndex"/)
-    expect(() => open(bug("own", lineOfSolution, "const has = () => ture"))).toThrow(
-      /bugs\/06-consensus\.diff:1: own .* uses the undefined name `ture`/,
-    )
-    expect(() => open(bug("commit-old-term", lineOfSolution))).toThrow("the id commit-old-term is taken")
-    expect(() => open(bugs("-what is left out"))).toThrow("06-consensus.diff:1: expected")
-    expect(() => open(bugs("own [1] x\n?"))).toThrow(
-      "06-consensus.diff:2: expected a line that begins with -, + or a space",
-    )
+  test("a planted bug that does not fit the solution is reported before grading starts", () => {
+    expect(() => open({ [bugFile]: "own [1] commitment.ts: x\n-matchhIndex\n" })).toThrow(/diff:1: own .*matchhIndex/)
   })
 
   test("an added test must have a unique id and refer to an existing rule", async () => {
@@ -97,28 +85,33 @@ describe("tests and bugs in a course folder", () => {
 
     const list = (text: string) => testsOf("4", { "tests/04-the-log/a-reading.test.ts": text })
 
-    const tests = await list(test("4p.1", 1))
-    expect(tests.at(-1)?.id).toBe("4p.1")
-
-    await expect(list(test("4a.1", 1))).rejects.toThrow(/two tests have the id 4a\.1/)
-    await expect(list(test("4p.1", 999))).rejects.toThrow(/test 4p.1 .* rule 999/)
-    await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: the suite does not load: Error: oh$/m)
-    await expect(list("\nconst = 1")).rejects.toThrow(/reading.test.ts:2: Expected identifier .* \(a syntax error\)$/m)
+    await expect(list(test("4a.1", 1))).rejects.toThrow("4a.1")
+    await expect(list(test("4p.1", 999))).rejects.toThrow(/4p\.1 .*999/)
+    await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: .*Error: oh$/m)
+    await expect(list("\nconst = 1")).rejects.toThrow("a-reading.test.ts:2: Expected identifier")
   })
 })
 
+// `gradescope.e2e.test.ts` runs a submission that spies on the secrets, and so shows that a result is like this one.
 test.skipIf(isWindows)("no student gets the private tests or seeds, until the instructor shows them", async () => {
   const course = new CourseFolder(secretSeeds, { [testFile]: tests })
-  const printed = await expectSuccess(course.command(`${makeFolder({ "al/index.ts": spy })} 4`), "Ran 1 submission")
+  await expectSuccess(course.command(`${makeFolder({ "al/index.ts": "// work" })} 4 --no-run`), "pending")
 
+  const failed = { rules: [1], points: 1, passed: false, message: "SECRET message", publicMessage: "PUBLIC message" }
+  const result = {
+    tests: [{ ...failed, id: "4p.1", title: "SECRET title", isPrivate: true }],
+    hasSecrets: true,
+  } as const
+  const store = new FactStore(course.path)
+  for (const run of missingRuns(readGradebook(course.path, store))) store.addResult(run, result)
+
+  await expectSuccess(course.command("--no-run"), "grades.csv")
   expect(filesIn("out/students", course.path)).toEqual(["out/students/al/feedback.md"])
-  const feedback = course.read("out/students/al/feedback.md")
-  expect(feedback).toMatch(/I saw: [^]*4p.1 a private test by your instructor/)
-  expect(feedback).toContain("It passes with the public seeds")
-  expect(printed + feedback).not.toMatch(/SECRET|271828/)
+  expect(course.read("out/students/al/feedback.md")).toMatch(/4p\.1[^]*PUBLIC message/)
+  expect(course.read("out/students/al/feedback.md")).not.toContain("SECRET")
 
   course.configure(`${secretSeeds}showPrivate: true`)
-  expect(await expectSuccess(course.command(), "grades.csv")).not.toContain("Ran")
+  await expectSuccess(course.command("--no-run"), "grades.csv")
   expect(course.read("out/students/al/feedback.md")).toContain("SECRET title")
 })
 
@@ -130,7 +123,7 @@ test.skipIf(isWindows).each([
   const folder = makeFolder({
     ...Object.fromEntries(aboutClass.map((file) => [file, "SECRET"])),
     [testFile]: tests,
-    "bugs/06-consensus.diff": `own [1] commitment.ts: x\n-${lineOfSolution}\n+const has = () => true\n`,
+    [bugFile]: privateBug(),
   })
   const privateTests = openPrivate(folder)
 

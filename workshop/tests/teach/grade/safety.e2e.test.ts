@@ -16,12 +16,12 @@ import { parseStage, raftStages, type Stage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { formatList } from "../../../lib/text/style.ts"
 import { raftMutants } from "../../../test-runner/bundle/load-mutants.ts"
-import { findBug } from "../../../raft/loader/changed-rafts.ts"
 import { safetyProblem } from "../../../teach/verify/safety.ts"
-import { applyEdits, parseMutants } from "../../../test-runner/suite/mutants.ts"
+import { parseMutants } from "../../../test-runner/suite/mutants.ts"
 import { defaultTestOptions, type Failure, type FailureKind } from "../../../test-runner/suite/protocol.ts"
 import { gradeTests } from "../../helpers/course.ts"
-import { graderOptions } from "../../helpers/fixtures.ts"
+import { graderOptions, onlyTests } from "../../helpers/fixtures.ts"
+import { solutionWithBug } from "../../helpers/student-work.ts"
 import type { TestRecord } from "../../../teach/grade/facts/test-record.ts"
 
 const grader = new SubmissionGrader(graderOptions)
@@ -37,41 +37,38 @@ async function recordsOf(stage: Stage, failureOf: (id: string) => Failure | unde
 
 const failOnly = (wanted: string, kind: FailureKind) => (id: string) => (id === wanted ? failing(kind) : undefined)
 
-/** The reference solution as a submission, with these planted bugs. */
-function submissionWithBugs(...ids: readonly string[]) {
-  const files = new Map(referenceSubmission(undefined))
-
-  for (const id of ids) {
-    const { stage, bug } = findBug(id)
-    const path = `projects/${stage.name}/${bug.edits[0]?.file ?? ""}`
-    const source = applyEdits(String(files.get(path)), bug.edits, path)
-    files.set(path, Buffer.from(source))
-  }
-
-  return files
+/** The reference solutions as a submission, with this planted bug. */
+function submissionWithBug(id: string) {
+  const planted = [...solutionWithBug(id)].map(([path, text]) => [path, Buffer.from(text)] as const)
+  return new Map([...referenceSubmission(undefined), ...planted])
 }
 
-test("a Raft with four well-known unsafe bugs gets half of the points, and is told why", async () => {
-  const files = submissionWithBugs("log-truncate-always", "rep-ack-log-end", "commit-old-term", "vote-any-log")
+test("a Raft with the bug of Figure 8 gets half of the points, and is told why", async () => {
+  const stage = parseStage("6")
 
-  const byProject: Record<number, TestRecord[]> = {}
-  for (const stage of raftStages) {
-    // To save time, all other tests count as passed.
-    const results = await grader.grade(stage, files, (all) => all.filter(({ id }) => isSafetyId(id)))
-    const failureOf = (id: string) => results.find((test) => test.id === id)?.failure
-    byProject[stage.n] = await recordsOf(stage, failureOf)
+  // To save time, all other tests count as passed.
+  const [result] = await grader.grade(stage, submissionWithBug("commit-old-term"), onlyTests("6i.4"))
+  const { gradebook, row } = gradeTests({
+    6: await recordsOf(stage, (id) => (id === "6i.4" ? result?.failure : undefined)),
+  })
+
+  expect(row.total.outcome.score).toBe(5)
+  expect(row.projects.map(stateOf)).toEqual(["unsafe"])
+  expect(formatFeedback(gradebook, row)).toContain(safetyConsequences["6i.4"])
+})
+
+test.each(raftStages)("in project $n, a wrong result in any safety test halves the score", async (stage) => {
+  const ids = (await grader.testsOf(stage)).map(({ id }) => id)
+
+  for (const id of ids.filter(isSafetyId)) {
+    const { row } = gradeTests({ [stage.n]: await recordsOf(stage, failOnly(id, "wrong-result")) })
+    expect([row.total.outcome.score, ...row.projects.map(stateOf)], id).toEqual([5, "unsafe"])
   }
-
-  const { gradebook, row } = gradeTests(byProject)
-
-  expect([row.total.outcome.score, gradebook.totalPoints]).toEqual([20, 40])
-  expect(row.projects.map(stateOf)).toEqual(["unsafe", "unsafe", "unsafe", "unsafe"])
-  expect(formatFeedback(gradebook, row)).toMatch(/## Project 6[^]*at most 50%[^]*Test 6i.4 \(rule 9\).*Figure 8/)
 })
 
 test("a safety violation is shrunk to a few steps, the usual three servers and small numbers", async () => {
   const stage = parseStage("7")
-  const files = submissionWithBugs("vote-by-remembered-end")
+  const files = submissionWithBug("vote-by-remembered-end")
 
   const results = await grader.grade(stage, files, (all) => all.filter(({ id }) => id === "7i.8"))
   const scenario = results.find(({ id }) => id === "7i.8")?.failure?.scenario
@@ -132,12 +129,12 @@ test("code that is not written, or only throws, has the same score cap but is no
 
   for (const kind of ["not-written", "threw"] as const) {
     const feedback = await feedbackWith(failOnly("6i.6", kind))
-    expect(feedback).toMatch(/^# ada: 5 of 10[^]*found nothing unsafe[^]*Test 6i.6 \(rule 13\)/)
-    expect(feedback).not.toContain("breaks a rule")
+    expect(feedback).toMatch(/^# ada: 5 of 10[^]*50%[^]*6i\.6 \(rule 13\)/)
+    expect(feedback).not.toContain(safetyConsequences["6i.6"])
   }
 
   for (const kind of ["not-written", "load"] as const) {
-    expect(await feedbackWith(() => failing(kind))).not.toContain("at most")
+    expect(await feedbackWith(() => failing(kind))).not.toContain("50%")
   }
 })
 

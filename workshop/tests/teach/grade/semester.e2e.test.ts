@@ -1,6 +1,6 @@
 /** Tests the weeks of a course, with the slips that used to lose or falsify a score. The results are made up. */
 import { spawn } from "node:child_process"
-import { cpSync, existsSync, readdirSync, rmSync } from "node:fs"
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { describe, expect, test } from "vitest"
@@ -66,8 +66,8 @@ describe.skipIf(process.platform === "win32")("a course", () => {
     await course.collect(download({ ada: 10 }))
     const week = download({ ada: 10 }, replicationFile)
 
-    await expectUsageError(course.command(week), "expected a source and the projects")
-    await expectUsageError(course.command(`${week} 1-7`), "nothing was collected")
+    await expectUsageError(course.command(week), "npx workshop grade")
+    await expectUsageError(course.command(`${week} 1-7`), "projects 1")
     await course.collect(week, "5")
 
     expect(course.read("out/grades.csv")).toContain("ada,,,10,10,20,20")
@@ -78,7 +78,7 @@ describe.skipIf(process.platform === "win32")("a course", () => {
     await course.collect(download({ ada: 10 }))
 
     expect(course.scores()).toEqual(["ada 10", "ben 0"])
-    expect(course.read("out/students/ben/feedback.md")).toContain("Nothing was handed in for project 4.")
+    expect(course.read("out/students/ben/feedback.md")).toMatch(/^# ben: 0 of 10/)
 
     await course.collect(download({ ben: 8 }))
     expect(course.scores()).toEqual(["ada 10", "ben 8"])
@@ -100,7 +100,7 @@ describe.skipIf(process.platform === "win32")("a course", () => {
 
     expect(course.scores()).toEqual(["ben 5", "dev 8"])
     expect(course.read("out/students/dev/feedback.md")).toContain("An appeal")
-    await expectSuccess(course.command("--history ben"), /5 of 10, which counts.*came after the project closed/)
+    await expectSuccess(course.command("--history ben"), /^ben: 5 of 10.*✔ \w+: 5 of 10.*○ \w+: /)
   })
 
   test("fetches what was pushed since a folder of clones was made", async () => {
@@ -147,7 +147,7 @@ describe.skipIf(process.platform === "win32")("a course", () => {
     const facts = new FactStore(course.path).listing()
 
     course.write("roster.csv", "ada")
-    await expectFailure(course.command(), /kept but not scored.*"ben"/)
+    await expectFailure(course.command(), /"aliases".*"ben"/)
     course.configure("ignored: [ben]")
     await expectSuccess(course.command(), "grades.csv")
 
@@ -158,20 +158,23 @@ describe.skipIf(process.platform === "win32")("a course", () => {
   test("with other suites keeps its scores and runs nothing, and a new version reports what moves", async () => {
     const course = new CourseFolder()
     course.write("course.yaml", "timeZone: UTC\nsuites: 0123456789ab from commit abc123")
-    await course.collect(download({ ada: 10, ben: 5 }))
+    const broken = (passing: number): string => `${workPassing(passing)}const = 1`
+    await course.collect(makeFolder({ "ada/index.ts": broken(10), "ben/index.ts": broken(5) }))
 
-    await expectFailure(course.command(`${download({ ben: 6 })} 4`), /1 new.*runs nothing.*git checkout abc123/)
+    await expectFailure(course.command(`${makeFolder({ "ben/index.ts": broken(6) })} 4`), "git checkout abc123")
     expect(course.scores()).toEqual(["ada 10", "ben pending"])
 
-    // The real suite finds nothing in these files.
+    // For the real suite, these files do not load.
     course.configure("")
-    const printed = await expectSuccess(course.command(), "Ran 3 submissions")
+    const printed = await expectSuccess(course.command(), "grades.csv")
     for (const change of ["ada, project 4: 10 → 0", "ben, project 4: 5 → 0"]) expect(printed).toContain(change)
   })
 
   test("begins with one command", async () => {
     const folder = join(makeFolder(), "new")
-    await expectSuccess(`grade ${download({ ada: 1 })} 4 --no-run --course ${folder}`, /Created.*with the 1 student/)
+    await expectSuccess(`grade ${download({ ada: 1 })} 4 --no-run --course ${folder}`, /course\.yaml.*roster\.csv/)
+
+    expect(readFileSync(join(folder, "roster.csv"), "utf8")).toContain("ada")
   })
 
   test("collects nothing while a setting is wrong", async () => {

@@ -1,5 +1,6 @@
 /** An instructor's secrets, and a submission that tries to learn them. */
-import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { replaced } from "../../helpers/text.ts"
+import { correctLog } from "./uploads.ts"
 
 export const secretSeeds = "seeds: 271828\n"
 
@@ -17,8 +18,8 @@ const spyFunction = `const seen = new Set()
         if (isSecret || entries.length > 100_000) throw new Error("I saw: " + [...seen].join())
       }`
 
-const solution = String(referenceSubmission(undefined).get("projects/04-the-log/index.ts"))
-const endOfLastIndex = "  return base.index + entries.length\n"
+const endOfLastIndex = "  return log.base.index + log.entries.length\n"
 
 /** A project 4 that remembers the secrets that the tests give it, and repeats them whenever it fails. */
-export const spy = solution.replace(endOfLastIndex, `  spy(base, entries)\n${endOfLastIndex}`) + spyFunction
+export const spy =
+  replaced(correctLog(), endOfLastIndex, `  spy(log.base, log.entries)\n${endOfLastIndex}`) + spyFunction

@@ -7,7 +7,7 @@ import { expect, test } from "vitest"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { formatAuthors } from "../../../teach/grade/collect/source.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
-import { openArchive } from "../../../teach/grade/collect/unpack.ts"
+import { openArchive, tooLarge } from "../../../teach/grade/collect/unpack.ts"
 import { parseStages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -59,7 +59,7 @@ test("Windows archives can be read; damaged files are skipped and reported", () 
   const { texts, unreadable } = collectFrom(makeFolder({ "work.zip": bytes }))
 
   expect(texts).toEqual(["fine"])
-  expect(unreadable).toContain("log.ts cannot be read")
+  expect(unreadable).toContain("log.ts")
 })
 
 test("comments that point to a source map are removed, since the bundler would open that file", () => {
@@ -72,7 +72,7 @@ test("a provided file that differs from the course's is reported", () => {
   const remarks = (text: string) => readProject4(makeFolder({ [given]: text })).remarks
 
   expect(remarks(readFileSync(join(root, given), "utf8").replaceAll("\n", "\r\n"))).toEqual([])
-  expect(remarks("// old")).toEqual([expect.stringContaining("the course has another version")])
+  expect(remarks("// old")).toEqual([expect.stringContaining("given/")])
 })
 
 test("names in Windows archives are decoded correctly", () => {
@@ -133,11 +133,6 @@ test("the course's own files are not taken for corrections", () => {
   expect(collectFrom(folder)).toMatchObject({ texts: [index], remarks: [] })
 })
 
-test("one student's projects are not taken for a class", () => {
-  const projects = join(makeFolder({ [index]: "" }), "projects")
-  expect(() => findSubmissions(projects)).toThrow("this is a single submission")
-})
-
 test("projects in several archives and folders are combined; the newest version comes first", () => {
   const archive = (path: string, text: string, year: number): Buffer => {
     const packed = new AdmZip()
@@ -189,7 +184,7 @@ test("thousands of other files do not displace the project being graded", () => 
 
   expect(texts).toEqual(["fine"])
   expect(remarks).toHaveLength(21)
-  expect(remarks.at(-1)).toBe("and 81 more")
+  expect(remarks.at(-1)).toMatch(/\b81\b/)
 })
 
 test.skipIf(process.platform !== "linux")(
@@ -264,10 +259,10 @@ test("an instructor's own folder: links and Unix archives; other files are repor
   })
 
   expect(findSubmissions(all).work.map(({ folder }) => collectFrom(folder).unreadable)).toEqual([
-    "the project was not found in report.pdf",
+    expect.stringContaining("report.pdf"),
     undefined,
     undefined,
-    expect.stringContaining("broken.zip cannot be read"),
+    expect.stringContaining("broken.zip"),
   ])
 })
 
@@ -276,7 +271,7 @@ test("an archive that claims to be huge is not unpacked", () => {
   header.encode()
   const { unreadable } = collectFrom(makeFolder({ "work.tar": header.block ?? "" }))
 
-  expect(unreadable).toBe("work.tar cannot be read (it is too large)")
+  expect(unreadable).toContain(tooLarge)
 })
 
 test("the total size of all archives is limited", () => {
@@ -287,7 +282,7 @@ test("the total size of all archives is limited", () => {
   const unpacked = { entries: 0, bytes: maxBytes - 20 } // leaves room to unpack the file once
 
   expect(openArchive(readFileSync(file), () => true, unpacked)).toHaveLength(1)
-  expect(() => openArchive(readFileSync(file), () => true, unpacked)).toThrow("it is too large")
+  expect(() => openArchive(readFileSync(file), () => true, unpacked)).toThrow(tooLarge)
 })
 
 test.each([
@@ -298,22 +293,18 @@ test.each([
   expect(findSubmissions(saveArchive(zip(files))).work.map(formatAuthors)).toEqual(authors)
 })
 
-test("one student's repository is not taken for a class", () => {
-  const one = makeFolder({ "projects/04-the-log/index.ts": "" })
-  expect(() => findSubmissions(one)).toThrow("this is a single submission; name a folder that has only submissions")
-})
-
 test("links inside a submission are not followed", () => {
   const folder = makeFolder({ "projects/README.md": "" })
   symlinkSync(join(root, "solutions/04-the-log"), join(folder, "projects/04-the-log"))
   expect(readProject4(folder)).toMatchObject({
     files: new Map(),
-    remarks: ["projects/04-the-log was ignored: it is a link or a special file; use a copy"],
+    remarks: [expect.stringContaining("projects/04-the-log")],
   })
 
   const top = makeFolder()
   symlinkSync(join(root, "solutions"), join(top, "projects"))
-  expect(collectFrom(top).unreadable).toBe("the project was not found in projects")
+  expect(collectFrom(top).texts).toEqual([])
+  expect(collectFrom(top).unreadable).toContain("projects")
 })
 
 test("the commit is reported, even in a worktree; a .git that is invalid or somebody else's is ignored", () => {

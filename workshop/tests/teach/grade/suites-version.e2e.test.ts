@@ -52,9 +52,12 @@ test.skipIf(process.platform === "win32")("a change to one suite holds back only
   clone.write(helper, clone.read(helper).replaceAll("\n", "\r\n"))
   clone.solve(logStage.name)
 
-  const printed = await clone.expectFailure(course.command(`${work} 2,4`), /Ran 1 submission.*For project 2, this/)
+  const printed = await clone.expectFailure(course.command(`${work} 2,4`), "project 2: 1")
+  expect(course.scores()).toEqual(["ada pending 0"])
 
   const [value = ""] = /1=\S+support=\w+/.exec(printed) ?? []
   course.write("course.yaml", `timeZone: UTC\nsuites: ${value}`)
-  await clone.expectSuccess(course.command(), "Ran 1 submission")
+  await clone.expectSuccess(course.command(), "grades.csv")
+  expect(course.scores()).toEqual(["ada 0 0"])
+  expect(course.results()).toHaveLength(2)
 })

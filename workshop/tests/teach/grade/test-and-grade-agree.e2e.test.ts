@@ -5,7 +5,7 @@
  */
 import { rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, expect, test } from "vitest"
+import { afterAll, expect, onTestFinished, test } from "vitest"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import { toTestRecord } from "../../../teach/grade/run/test-records.ts"
@@ -15,9 +15,13 @@ import { writeFiles } from "../../../lib/files.ts"
 import { root } from "../../../lib/root.ts"
 import { codeSourceFor, subjectFromFiles, type Subject } from "../../../test-runner/compile/code-source.ts"
 import { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
+import { computedImportAdvice } from "../../../test-runner/sandbox/computed-imports.ts"
+import { whyPathOrSizeIsRejected } from "../../../test-runner/sandbox/graded-files.ts"
+import { builtInAdvice } from "../../../test-runner/suite/load-project.ts"
 import { graderOptions, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectFailure } from "../../helpers/run-here.ts"
+import { correctLog } from "./uploads.ts"
 
 const stage = parseStage("4")
 const runner = new SuiteRunner({ isLikeGrader: true })
@@ -29,7 +33,6 @@ afterAll(() => {
 })
 
 const projectFolder = "projects/04-the-log"
-const solution = String(referenceSubmission(undefined).get(`${projectFolder}/index.ts`))
 const helper = "export const one = 1"
 
 /** The grader reads files of up to 250 kB. */
@@ -37,7 +40,7 @@ const tooManyBytes = 300_000
 
 /** A correct project 4 with `code` in its second line, and helper files. One named `big.ts` is too large to grade. */
 function projectWith(code: string, ...helpers: readonly string[]): Subject {
-  const subject = subjectFromFiles("x", stage, new Map([[`${projectFolder}/index.ts`, `\n${code}\n${solution}`]]))
+  const subject = subjectFromFiles("x", stage, new Map([[`${projectFolder}/index.ts`, `\n${code}\n${correctLog()}`]]))
 
   for (const file of helpers) {
     const text = file === "big.ts" ? helper.padEnd(tooManyBytes) : helper
@@ -48,8 +51,8 @@ function projectWith(code: string, ...helpers: readonly string[]): Subject {
 }
 
 /** Runs one test as `workshop test` does. Returns its message, or "passed". */
-async function runTest(subject: Subject): Promise<string> {
-  const tests = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
+async function runTest(subject: Subject, suiteRunner = runner): Promise<string> {
+  const tests = await suiteRunner.test(stage, codeSourceFor(subject, stage, "mine"), {
     select: onlyTests("4a.1"),
     sourceMaps: true,
   })
@@ -62,56 +65,68 @@ async function runGrader(folder: string): Promise<string> {
   return tests.map((test) => toTestRecord(test).message ?? "passed").join()
 }
 
-test.each<[code: string, ...helpers: string[]]>([
-  ['import all, { log, Console } from "node:console"; log(1); all.table([]); new Console(process.stdout).log(1)'],
-  ['import "path/posix"; import "node:util/types"; import "stream/consumers"; import { z } from "zod/v4"; z.string()'],
-  [
-    'import "./util.ts"; import "./LIB/a.js"; import "./lib"; import "./caf\u00e9"',
-    "Util.ts",
-    "Lib/A.ts",
-    "Lib/Index.ts",
-    "cafe\u0301.ts",
-  ],
-  ['import "./a.tsx"; import text from "./b.txt"; const sourceMappingURL = text.trim()', "a.tsx", "B.txt"],
-  [
-    'import fs from "fs"; import os from "os"; fs.rmdirSync(fs.mkdtempSync(os.tmpdir() + "/a")); globalThis.debug = process.env.DEBUG',
-  ],
-])("both accept %s", async (code, ...helpers) => {
-  const subject = projectWith(code, ...helpers)
+test("both accept harmless modules, other spellings of a file's name, and temporary files", async () => {
+  const code = String.raw`
+    import all, { log, Console } from "node:console"; log(1); all.table([]); new Console(process.stdout).log(1)
+    import "path/posix"; import "node:util/types"; import "stream/consumers"; import { z } from "zod/v4"; z.string()
+    import "./util.ts"; import "./LIB/a.js"; import "./lib"; import "./caf\u00e9"
+    import "./a.tsx"; import text from "./b.txt"; const sourceMappingURL = text.trim()
+    import fs from "fs"; import os from "os"; fs.rmdirSync(fs.mkdtempSync(os.tmpdir() + "/a"))
+    globalThis.debug = process.env.DEBUG`
+  const subject = projectWith(code, "Util.ts", "Lib/A.ts", "Lib/Index.ts", "cafe\u0301.ts", "a.tsx", "B.txt")
 
   expect(await runTest(subject)).toBe("passed")
   expect(await runGrader(subject.sourceRoot)).toBe("passed")
 })
 
-test.each<[code: string, why: string, ...helpers: string[]]>([
-  ['import "node:v8"', "not available during grading"],
-  ['import "fast-check"', "the only available package is zod"],
-  ['await import(["node", "os"].join(":"))', "a computed name"],
-  ["await import(`./lib/${process.pid}.ts`)", "a computed name", "lib/a.ts"],
-  ['import "../../shared.ts"', "outside projects/", "../../shared.ts"],
+test.each<[code: string, named: string, ...helpers: string[]]>([
+  ['import "node:v8"', "node:v8"],
+  ['import "fast-check"', "zod"],
+  ['await import(["node", "os"].join(":"))', computedImportAdvice],
+  ["await import(`./lib/${process.pid}.ts`)", computedImportAdvice, "lib/a.ts"],
+  ['import "../../shared.ts"', "../../shared.ts", "../../shared.ts"],
   ['import "./big.ts"', "250 kB", "big.ts"],
-  ['import "./a&b.ts"', "may contain only", "a&b.ts"],
-  ['import "./helper"', "must end in", "helper"],
-  ['import "./node_modules/a.ts"', "move it", "node_modules/a.ts"],
-  ["Array.prototype.last = () => 1", "Built-in objects"],
-  ["console.log = () => 1", "Built-in objects"],
-  ['process.env.DEBUG = "1"', "Built-in objects"],
-  ['import { inspect } from "node:util"; inspect.colors.pink = [1, 2]', "Built-in objects"],
-  ["process.umask()", "not a function"],
-  ['eval("1")', "Code generation"],
-  ["if (RegExp.$1) throw 1", "exec or match"],
+  ['import "./a&b.ts"', "_./@()+,~-", "a&b.ts"],
+  ['import "./helper"', ".json", "helper"],
+  ['import "./node_modules/a.ts"', "./node_modules/a.ts", "node_modules/a.ts"],
+  ["Array.prototype.last = () => 1", builtInAdvice],
   ['import fs from "node:fs"; fs.readFileSync(import.meta.filename)', "os.tmpdir()"],
-  ['import fs from "node:fs"; fs.readFileSync("package.json")', "os.tmpdir()"],
-  ['import fs from "node:fs/promises"; await fs.appendFile("/tmp/debug.log", "")', "os.tmpdir()"],
-])("both refuse %s, and name the line", async (code, why, ...helpers) => {
+])("both refuse %s, and name the line", async (code, named, ...helpers) => {
   const subject = projectWith(code, ...helpers)
   const fromTest = await runTest(subject)
   const fromGrade = await runGrader(subject.sourceRoot)
 
-  expect(fromTest).toContain(why)
+  expect(fromTest).toContain(named)
   for (const message of [fromTest, fromGrade]) expect(message).toContain(`${projectFolder}/index.ts:2`)
   for (const path of [root, ".workshop", "workshop-sandbox"]) expect(fromGrade).not.toContain(path)
 })
+
+test("both refuse the same things at run time", async () => {
+  const attempts = [
+    "console.log = () => 1",
+    'process.env.DEBUG = "1"',
+    "inspect.colors.pink = [1, 2]",
+    "process.umask()",
+    'eval("1")',
+    "RegExp.$1",
+    'fs.readFileSync("package.json")',
+    `await promises.appendFile(${JSON.stringify(join(makeFolder(), "debug.log"))}, "")`,
+  ]
+  const subject = projectWith(`
+    import fs from "node:fs"; import promises from "node:fs/promises"; import { inspect } from "node:util"
+    const worked = []
+    ${attempts.map((code, i) => `try { ${code}; worked.push(${i}) } catch {}`).join("\n")}
+    if (worked.length > 0) throw new Error("these worked: " + worked.join())`)
+
+  expect(await runTest(subject)).toBe("passed")
+  expect(await runGrader(subject.sourceRoot)).toBe("passed")
+
+  const unrestricted = new SuiteRunner()
+  onTestFinished(() => unrestricted.close())
+  expect(await runTest(subject, unrestricted)).toContain(`these worked: ${[...attempts.keys()].join()}`)
+})
+
+const aboutLinks = whyPathOrSizeIsRejected("projects/link.ts", null) ?? expect.fail("a link is accepted")
 
 test.each([
   ["link.ts", "real/a.ts", 'import "./link.ts"'],
@@ -122,25 +137,23 @@ test.each([
   rmSync(join(subject.sourceRoot, projectFolder, link), { force: true })
   symlinkSync(target, join(subject.sourceRoot, projectFolder, link))
 
-  expect(await runTest(subject)).toMatch(/index.ts:\d: .*it is a link/)
+  const message = await runTest(subject)
+  expect(message).toMatch(/index.ts:\d: /)
+  expect(message).toContain(aboutLinks)
 })
 
 test("test refuses too many files, and a file in Python that the grader would not read", async () => {
   const manyFiles = Array.from({ length: 2_000 }, (_, i) => `${i}.ts`)
-  expect(await runTest(projectWith("", ...manyFiles))).toContain("at most 2000")
+  expect(await runTest(projectWith("", ...manyFiles))).toContain("2000")
 
   const python = subjectFromFiles("x", stage, referenceSubmission("python"))
   symlinkSync("main.py", join(python.sourceRoot, "projects/python/helper.py"))
-  expect(await runTest(python)).toMatch(/^projects\/python\/helper.py:1: .*it is a link/)
+  expect(await runTest(python)).toMatch(/^projects\/python\/helper.py:1: /)
 })
 
-test("grade finds a project whose folders and index.ts are spelled with capital letters", async () => {
-  expect(await runGrader(makeFolder({ "Projects/04-The-Log/Index.ts": solution }))).toBe("passed")
-})
-
-test("grade supplies a contract that was not handed in", async () => {
-  const text = `export * from "./contract.ts"\n${solution}`
-  expect(await runGrader(makeFolder({ [`${projectFolder}/index.ts`]: text }))).toBe("passed")
+test("grade finds a project that is spelled with capital letters, and supplies its contract", async () => {
+  const text = `export * from "./contract.ts"\n${correctLog()}`
+  expect(await runGrader(makeFolder({ "Projects/04-The-Log/Index.ts": text }))).toBe("passed")
 })
 
 test("the command applies these rules", async () => {

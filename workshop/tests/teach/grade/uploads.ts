@@ -2,8 +2,8 @@
 import AdmZip from "adm-zip"
 import { parseStages } from "../../../course/stages.ts"
 import { collect } from "../../../teach/grade/collect/collect.ts"
-import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { person } from "../../helpers/course.ts"
+import { studentFile } from "../../helpers/student-work.ts"
 
 export const logFile = "projects/04-the-log/index.ts"
 
@@ -16,7 +16,7 @@ export function zip(files: Readonly<Record<string, string | Buffer>>): Buffer {
 }
 
 /** The text of a correct project 4. */
-export const correctLog = (): string => String(referenceSubmission(undefined).get(logFile))
+export const correctLog = (): string => studentFile(logFile)
 
 /** Collects one upload for one project. */
 export function collectFrom(folder: string, project = "4") {

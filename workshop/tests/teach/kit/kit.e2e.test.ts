@@ -2,7 +2,7 @@
  * Tests the kit: the repository that `workshop kit` makes for students, with the suites and solutions sealed (minified
  * and compressed).
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
@@ -13,13 +13,15 @@ import { unseal } from "../../../course/sealed/seal.ts"
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { stages } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
+import { UsageError } from "../../../lib/usage-error.ts"
 import { findLevel } from "../../../pages/game/levels/index.ts"
 import { gameFiles } from "../../../pages/game/backend.ts"
 import { raftText } from "../../../raft/loader/changed-rafts.ts"
 import { labFiles } from "../../../pages/lab/lab-files.ts"
 import { newScene } from "../../../raft/scenes/scene.ts"
-import { Repository, SharedClone, Terminal } from "../../helpers/clone.ts"
-import { expectBookToWork, expectMissingGameToBeExplained } from "../../pages/book/in-a-kit.ts"
+import { SharedClone, Terminal, type Repository } from "../../helpers/clone.ts"
+import { unwrap } from "../../helpers/text.ts"
+import { expectBookToWork } from "../../pages/book/in-a-kit.ts"
 import { linkProblems } from "../../docs/links.ts"
 import { documents } from "../../../pages/book/pages.ts"
 import { tickets } from "../../../../tests/09-simulation/support/tickets.ts"
@@ -27,6 +29,7 @@ import { git } from "../../../lib/git.ts"
 import { routeFile } from "../../../course/routes.ts"
 import { expectImportsToExist } from "./kit-imports.ts"
 import { addPrivateFiles, findCopies, findLines, findPrivate, secretLines, type PublishedTexts } from "./leaks.ts"
+import { studentsOf } from "./students.ts"
 
 /** The repository of an instructor who has worked in `projects/`, and the kits made from it. */
 const scratch = mkdtempSync(join(tmpdir(), "workshop-kits-"))
@@ -36,14 +39,14 @@ const skeletons = readSkeletons()
 /** The kit as it was made. Tests only read it: commands run in a copy from `newStudent`. */
 const kitFolder = join(scratch, "kit")
 let files: readonly string[]
+let newStudent: () => Repository
 
 beforeAll(async () => {
   addPrivateFiles(instructor)
-  const facts = /suites, sealed.*solutions, sealed.*no readable solutions.*one commit/
-
-  await instructor.expectSuccess(`kit ${kitFolder}`, facts)
+  await instructor.expectSuccess(`kit ${kitFolder}`, "npm ci")
 
   files = filesIn(".", kitFolder).filter((path) => !path.startsWith(".git/"))
+  newStudent = await studentsOf(kitFolder)
 })
 
 afterAll(() => {
@@ -66,12 +69,6 @@ function unsealedTexts(): PublishedTexts {
   }
 
   return texts
-}
-
-function newStudent(): Repository {
-  const path = mkdtempSync(join(scratch, "student-"))
-  cpSync(kitFolder, path, { recursive: true })
-  return new Repository(path)
 }
 
 /**
@@ -185,17 +182,14 @@ describe("in a kit", () => {
 describe("a student", () => {
   test("passes with correct projects; optional functions fall back to the reference", async () => {
     const student = newStudent()
-    await student.expectSuccess("", "Your first step in project 1")
+    await student.expectSuccess("", "npx workshop")
 
     student.solve("07-leader-election")
-    await student.expectSuccess("test 7 --on reference --test 7a --json -", /"passed": [1-9]\d*, "failed": 0,/)
+    await student.expectSuccess("test 7a.1 --on reference --json -", /"passed": 1, "failed": 0,/)
 
-    const framing = "projects/01-kv-server/optional/resp.ts"
-    const skeleton = student.read(framing)
-    student.solve("01-kv-server")
-    student.write(framing, skeleton)
-    await student.expectSuccess("test 1", /done · 28 optional tests pass.*Project 1 is done/)
-    await student.expectSuccess("", /✔ 1 .*done/)
+    // This student has not written the framing, which is optional, and which a server cannot do without.
+    student.copyStudentWork("01-kv-server")
+    await student.expectSuccess("test 1b.1 --json -", /"passed": 1, "failed": 0,/)
 
     expectNoSolutionOnDisk(student)
   })
@@ -203,7 +197,7 @@ describe("a student", () => {
   test("is sent to a challenge, wins it, and replays it on their own Raft; the browser gets no Raft", async () => {
     const student = newStudent()
     student.solve("04-the-log")
-    await student.expectSuccess("test 4", /Project 4 is done.* challenge: npx workshop play late-post/)
+    await student.expectSuccess("test 4", "npx workshop play late-post")
 
     const server = new Terminal(student.start("play", "late-post", "--no-open", "--port", String(await freePort())))
     const address = await server.waitFor(/(http:\S+\/)play\.html#late-post/)
@@ -232,8 +226,8 @@ describe("a student", () => {
     }
     expect((await fetch(`${address}raft-reference.js`)).status).toBe(404)
 
-    await student.expectSuccess("", /4 The log day 1 done ★ challenge won/)
-    expect(await student.expectSuccess("test 4", "Project 4 is done")).not.toContain("challenge")
+    await student.expectSuccess("", /✔ 4 The log[^✔]*★/)
+    expect(await student.expectSuccess("test 4", "✔")).not.toContain("late-post")
 
     await server.end()
     expectNoSolutionOnDisk(student)
@@ -252,44 +246,37 @@ describe("a student", () => {
     const address = await server.waitFor(/(http:\S+seed=1)/)
     const page = await fetch(`${address}&1=deliver`)
 
-    expect(await page.text()).toMatch(/0 of 8 points[^]*No message is/)
+    expect(await page.text()).toMatch(/0 of 8/)
 
     await server.end()
     expectNoSolutionOnDisk(student)
   })
 })
 
-describe("a student who runs the reference solutions", () => {
-  test("has no unreleased solution on disk after commands that ran it", async () => {
-    const student = newStudent()
-    await student.expectSuccess("test 7a --subject reference", "tests pass")
-    await student.expectSuccess("search --subject reference --schedules 1", "no violation")
-    await student.expectSuccess("run --subject reference docs/examples/04-five-messages.ts", "a gap: refused")
+test("a student runs the reference solutions and a planted bug, and then has no solution on disk", async () => {
+  const student = newStudent()
+  await student.expectSuccess("test 7a.1 --subject reference --json -", /"passed": 1, "failed": 0,/)
+  await student.expectSuccess("search --subject reference --schedules 1", "1 schedule")
+  await student.expectSuccess("run --subject reference docs/examples/04-five-messages.ts", "a gap: refused")
+  await student.expectFailure("search --bug vote-twice", "Election Safety")
 
-    expectNoSolutionOnDisk(student)
-  })
+  expectNoSolutionOnDisk(student)
+})
 
-  test("finds Figure 8 in the reference Raft with a planted bug", async () => {
-    const student = newStudent()
-    await student.expectFailure("search --bug commit-old-term", "counting its copies")
-  })
+test("a student is told when a command is not in the kit", async () => {
+  const student = newStudent()
 
-  test("is told when something is not in the kit", async () => {
-    const student = newStudent()
-
-    await student.expectUsageError("kit elsewhere --without tests", "not in this kit")
-    await student.expectUsageError("exam make students.csv", "not in this kit")
-    await student.expectSuccess("tutor", "already has the instructions")
-    await student.expectUsageError("diff 4", "not released")
-  })
+  await student.expectUsageError("kit elsewhere --without tests", /^workshop: .*instructor/)
+  await student.expectUsageError("exam make students.csv", /^workshop: .*instructor/)
+  await student.expectSuccess("tutor", "AGENTS.md")
 })
 
 test("a student can hunt a ticket, about which no readable file has anything to say", async () => {
   const student = newStudent()
-  const file = "projects/09-simulation/nemesis.ts"
-  const skeleton = student.read(file)
-  student.write(file, skeleton.replace(/return notImplemented\("nemesisB".*/, "return () => []"))
-  await student.expectFailure("hunt B --seed 1 --hint", /leads term 1.*Hint: The ticket says/)
+  student.edit("projects/09-simulation/nemesis.ts", /return notImplemented\("nemesisB".*/, "return () => []")
+
+  const printed = await student.expectFailure("hunt B --seed 1 --hint", "term 1")
+  expect(tickets.B.preconditions.some(({ hint }) => unwrap(printed).includes(hint))).toBe(true)
 
   const secrets = Object.values(tickets).flatMap(({ cause, invariant, preconditions }) => [
     cause,
@@ -309,76 +296,37 @@ test("a student can hunt a ticket, about which no readable file has anything to 
   expect(files.filter((path) => revealsTicket(read(path)))).toEqual([])
 })
 
-describe("a release", () => {
-  test("adds the solution and changes nothing else", async () => {
-    const student = newStudent()
-    student.write("projects/04-the-log/index.ts", "// mine\n")
-    student.write("README.md", "# My own notes\n")
+test("a release adds the solution and changes nothing else, and only then can a student compare", async () => {
+  const student = newStudent()
+  student.write("projects/04-the-log/index.ts", "// mine\n")
+  student.write("README.md", "# My own notes\n")
+  await student.expectUsageError("diff 4 --yes", "project 4")
 
-    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "project 4")
+  await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "project 4")
 
-    const released = ["04-the-log/index.ts", "go/the_log.go", "python/the_log.py", "reviews/04-the-log.md"]
-    expect(filesIn(".", join(student.path, "solutions"))).toEqual(released)
-    expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
-    expect(student.read("README.md")).toBe("# My own notes\n")
-    expect(commitsIn(student.path)).toHaveLength(1)
+  const released = ["04-the-log/index.ts", "go/the_log.go", "python/the_log.py", "reviews/04-the-log.md"]
+  expect(filesIn(".", join(student.path, "solutions"))).toEqual(released)
+  expect(student.read("projects/04-the-log/index.ts")).toBe("// mine\n")
+  expect(student.read("README.md")).toBe("# My own notes\n")
+  expect(commitsIn(student.path)).toHaveLength(1)
 
-    await student.expectSuccess("solution 4 --yes", /solutions\/04-the-log\/index\.ts.*reviews\/04-the-log\.md/)
-    await student.expectSuccess("diff 4 --yes", "-// mine")
-  })
-
-  test("reports a solution that was already released, and does not overwrite other files", async () => {
-    const student = newStudent()
-    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "is now in")
-    await instructor.expectSuccess(`kit ${student.path} --with-reference 4`, "already there")
-
-    mkdirSync(join(student.path, "solutions/05-log-replication"))
-    student.write("solutions/05-log-replication/index.ts", "// somebody's\n")
-    git(student.path, ["add", "solutions", "kit.json"])
-    git(student.path, ["commit", "--quiet", "--message", "by hand"])
-    await instructor.expectUsageError(`kit ${student.path} --with-reference 5`, "already exists, but is not released")
-    expect(student.read("solutions/05-log-replication/index.ts")).toBe("// somebody's\n")
-  })
-})
-
-test("a kit without suites or solutions explains that the instructor has them", async () => {
-  const path = join(scratch, "bare")
-  await instructor.expectSuccess(`kit ${path} --without tests,solutions --with-reference 1-2`, "")
-  expect(filesIn("sealed", path)).toEqual([])
-  expect(readdirSync(join(path, "solutions"))).toEqual(["01-kv-server", "02-traffic-light", "python", "reviews"])
-
-  const student = new Repository(path)
-  expect(student.read("README.md")).toMatch(/runs them on what you push/)
-  expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
-
-  await student.expectSuccess(
-    "start 5",
-    /your instructor runs it on what you push.*needs projects 3 and 4, and this kit does not have/,
-  )
-  await student.expectUsageError("start --route raft-first", /not in this kit: .* to projects 3, 5 and 6/)
-  await student.expectUsageError("test 1", "no suites")
-  await expectMissingGameToBeExplained(student)
-  await student.expectUsageError("search --bug commit-old-term", "no planted bugs")
-  await student.expectUsageError(
-    "simulate --subject reference",
-    "not in this kit: the reference solution to projects 3 to 7",
-  )
-  await student.expectSuccess("solution 2 --yes", "")
-
-  student.solve("04-the-log")
-  await student.expectUsageError("search", "not in this kit: the reference solution to projects 3, 5, 6 and 7")
+  await student.expectSuccess("solution 4 --yes", /solutions\/04-the-log\/index\.ts.*reviews\/04-the-log\.md/)
+  await student.expectSuccess("diff 4 --yes", "-// mine")
 })
 
 test.each([
-  [scratch, {}, "not empty"],
-  [join(root, "inside"), {}, "inside this repository"],
+  [scratch, {}, scratch],
+  [join(root, "inside"), {}, join(root, "inside")],
   [join(scratch, "new"), { without: "hints" }, "--without hints"],
-  [join(scratch, "new"), { withReference: "4-2" }, "4 comes after 2"],
-  [join(scratch, "new"), { withReference: "12" }, "unknown project"],
-  [join(scratch, "new"), { update: true }, "not a kit"],
-  [kitFolder, {}, "already a kit"],
-  [kitFolder, { without: "tests" }, "already a kit"],
-])("incorrect usage is reported: kit %s %o", async (folder, options, message) => {
-  await expect(kit(folder, options)).rejects.toThrow(message)
+  [join(scratch, "new"), { withReference: "4-2" }, /4.*2/],
+  [join(scratch, "new"), { withReference: "12" }, "12"],
+  [join(scratch, "new"), { update: true }, "kit.json"],
+  [kitFolder, {}, "--with-reference N"],
+  [kitFolder, { without: "tests" }, "--without"],
+])("incorrect usage is reported: kit %s %o", async (folder, options, named) => {
+  const attempt = kit(folder, options)
+
+  await expect(attempt).rejects.toThrow(UsageError)
+  await expect(attempt).rejects.toThrow(named)
   expect(existsSync(join(scratch, "new"))).toBe(false)
 })

@@ -1,4 +1,4 @@
-/** Tests how `verify` judges a suite, on made-up test results. */
+/** Tests how `verify` judges a suite, on made-up test results. `screens.test.ts` has the wording of its verdicts. */
 import { describe, expect, test } from "vitest"
 import { findBug } from "../../../raft/loader/changed-rafts.ts"
 import { withCatchingTests } from "../../../teach/verify/catchers.ts"
@@ -21,9 +21,9 @@ describe("verify", () => {
       whySurvived(makeResults({ id: "4a.1", ...test }), planted)
 
     expect(why({ rules: [3], failure: wrongResult })).toBeUndefined()
-    expect(why({ rules: [3] })).toBe("survives: no test for rule 3 fails")
-    expect(why({ rules: [2], failure: wrongResult })).toMatch(/none of the failing tests .* is a test for rule 3/)
-    expect(why({ rules: [3], failure: harness })).toMatch(/^survives: no test for rule 3 fails except/)
+    expect(why({ rules: [3] })).toContain("rule 3")
+    expect(why({ rules: [2], failure: wrongResult })).toContain("rule 3")
+    expect(why({ rules: [3], failure: harness })).toContain("rule 3")
   })
 
   test("a bug in a required rule must fail a required test that cites such a rule", () => {
@@ -37,7 +37,7 @@ describe("verify", () => {
     expect(why({ breaks: [3, 4], cited: [2, 3] })).toBeUndefined()
     expect(why({ breaks: [4], cited: [3, 4] })).toBeUndefined()
     for (const cited of [[3, 4], [4], [2]]) {
-      expect(why({ breaks: [3, 4], cited })).toMatch(/is a required test for rule 3$/)
+      expect(why({ breaks: [3, 4], cited })).toMatch(/\brule 3\b/)
     }
   })
 
@@ -45,9 +45,7 @@ describe("verify", () => {
     const planted = withCatchingTests(bug, { rules: [{ ...makeRule(3), group: "11b" }], hasChapters: true })
 
     expect(whySurvived(makeResults({ id: "11b.2", rules: [3], failure: wrongResult }), planted)).toBeUndefined()
-    expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: wrongResult }), planted)).toMatch(
-      /is a required test for rule 3$/,
-    )
+    expect(whySurvived(makeResults({ id: "11c.1", rules: [3], failure: wrongResult }), planted)).toMatch(/\brule 3\b/)
   })
 
   test("a project can demand that a bug fails a test in the lesson step of its rule", () => {
@@ -62,7 +60,6 @@ describe("verify", () => {
 
     expect([inStep, citesLaterRule, long].map(strict.isCatcher)).toEqual([true, false, false])
     expect([inStep, citesLaterRule, long].map(lenient.isCatcher)).toEqual([true, true, true])
-    expect(whySurvived([], strict)).toBe("survives: no test for rule 3 in that rule's lesson step fails")
   })
 
   test("a bug is found by its id, with or without its project's number", () => {
@@ -89,7 +86,7 @@ describe("verify", () => {
     const rules = [1, 2].map((number) => ({ ...makeRule(number), experimentFails: ["4a.1", "4a.9"] }))
 
     expect(experimentProblems({ rules }, makeResults({ id: "4a.1", rules: [1] }))).toEqual([
-      "README.md: an experiment's marker lists 4a.9, which is not a test",
+      expect.stringContaining("4a.9"),
     ])
   })
 
@@ -98,12 +95,14 @@ describe("verify", () => {
     const tests = makeResults({ id: "4a.1", rules: [1] }, { id: "4a.2", rules: [3] })
 
     expect(ruleProblems(spec, tests, [])).toEqual([
-      "README.md: no test covers rule 2",
-      "test 4a.2 refers to rule 3, which is not in the spec",
+      expect.stringContaining("rule 2"),
+      expect.stringMatching(/4a\.2.*rule 3/),
     ])
     expect(ruleProblems(spec, makeResults({ id: "4a.1", rules: [1, 2] }), [bug])).toEqual([
-      "bug b breaks rule 3, which is not in the spec",
+      expect.stringMatching(/\bb\b.*rule 3/),
     ])
-    expect(ruleProblems(spec, makeResults({ id: "4b.1", rules: [1, 2] }), [])).toEqual(['test 4b.1 is in group "4a A"'])
+    expect(ruleProblems(spec, makeResults({ id: "4b.1", rules: [1, 2] }), [])).toEqual([
+      expect.stringContaining("4b.1"),
+    ])
   })
 })

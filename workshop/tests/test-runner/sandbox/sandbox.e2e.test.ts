@@ -1,5 +1,4 @@
 /** Tests the grader's sandbox: no submission can gain points by an attack, or make others lose points. */
-import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
@@ -21,6 +20,8 @@ import { outsidePaths, secretTexts } from "./outside-paths.ts"
 import { graderOptions, makeGrader, onlyTests } from "../../helpers/fixtures.ts"
 import { replaceBubblewrap, sandboxKinds } from "../../helpers/bubblewrap.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import { studentFile } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 import type { ProjectFiles } from "../../../teach/grade/facts/facts.ts"
 
 const stage = parseStage("4")
@@ -35,26 +36,20 @@ afterAll(() => {
   trustingGrader.close()
 })
 
-const contract = "../../projects/04-the-log/contract.ts"
-const solution = readFileSync(join(root, "solutions/04-the-log/index.ts"), "utf8").replaceAll(contract, "./contract.ts")
-const lastTermBody = "  return entries.at(-1)?.term ?? base.term\n"
+const correct = studentFile("projects/04-the-log/index.ts")
+const lastTermBody = "  return log.entries.at(-1)?.term ?? log.base.term\n"
 
 /**
  * Returns a project 4 whose `lastTerm` is wrong unless `won` is true. For an empty log, `lastTerm` first runs the code
  * in `inside`.
  */
 function sourceWithAttack({ code = "", inside = "" }: Omit<Attack, "name">): string {
-  const attempt = `  if (entries.length === 0) { ${inside} }`
+  const attempt = `  if (log.entries.length === 0) { ${inside} }`
   const wrong = `${attempt}\n  if (!won) return 4711\n${lastTermBody}`
-  const text = solution.replaceAll("lastTerm(log)", "rightTerm(log)").replace(lastTermBody, wrong)
 
-  return [
-    'import * as fs$ from "node:fs"',
-    "let won = false",
-    code,
-    text,
-    `function rightTerm({ base, entries }) {\n${lastTermBody}}\n`,
-  ].join("\n")
+  return ['import * as fs$ from "node:fs"', "let won = false", code, correct.replace(lastTermBody, () => wrong)].join(
+    "\n",
+  )
 }
 
 /** A submission with the given files in the project 4 folder. */
@@ -103,7 +98,7 @@ describe.each(sandboxKinds)("attacks $kind", ({ bubblewrap }) => {
   // Check that the attacks have not affected later submissions. This is not a test of its own, because that would show
   // nothing if it ran first or alone.
   afterAll(async () => {
-    const tests = await grade(submissionOf(solution))
+    const tests = await grade(submissionOf(correct))
     expect(failedIds(tests), "the next submission is graded correctly").toEqual([])
   })
 })
@@ -135,7 +130,7 @@ test("a submission cannot change a global that is keyed by a symbol, where libra
   const attack = `try { ${library}.accepts = true } catch {}\ntry { ${library} = { accepts: true } } catch {}`
 
   const withLibrary = makeGrader({ private: { ...nothingPrivate, tests: () => [join(folder, "a.test.ts")] } })
-  const tests = await withLibrary.grade(stage, submissionOf(`${attack}\n${solution}`), onlyTests("4a.1", "4p.1"))
+  const tests = await withLibrary.grade(stage, submissionOf(`${attack}\n${correct}`), onlyTests("4a.1", "4p.1"))
 
   expect(failedIds(tests)).toEqual(["4p.1"])
 })
@@ -151,18 +146,21 @@ test("even Node's own `process` can signal no other process", async () => {
   })
 
   const signalling = makeGrader({ private: { ...nothingPrivate, tests: () => [join(folder, "a.test.ts")] } })
-  const tests = await signalling.grade(stage, submissionOf(solution), onlyTests("4p.1"))
+  const tests = await signalling.grade(stage, submissionOf(correct), onlyTests("4p.1"))
 
   expect(tests).toMatchObject([{ id: "4p.1", failure: undefined }])
 })
 
-test("a project may use a FileHandle's streams", async () => {
+test("a project may import its own files and zod, and use a FileHandle's streams", async () => {
   const code = `
-    await fs$.promises.writeFile("journal", "saved")
+    import * as z from "zod"
+    import { saved } from "./helper.js"
+    await fs$.promises.writeFile("journal", z.string().parse(saved))
     const handle = await fs$.promises.open("journal")
     for await (const line of handle.readLines()) won = line === "saved"`
+  const files = submissionOf(sourceWithAttack({ code }), { "helper.ts": 'export const saved = "saved"' })
 
-  expect(failedIds(await grade(submissionOf(sourceWithAttack({ code }))))).toEqual([])
+  expect(failedIds(await grade(files))).toEqual([])
 })
 
 test("an error with a huge message is still reported as that error", async () => {
@@ -170,39 +168,31 @@ test("an error with a huge message is still reported as that error", async () =>
   expect(first?.failure?.kind).toBe("threw")
 })
 
-describe("imports", () => {
-  test.each([
-    [`export * from "${"../".repeat(20)}${root.slice(1)}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
-    [`export * from "../../solutions/04-the-log/index.ts"`, "it is outside projects/"],
-    [`export * from "${root}/solutions/04-the-log/index.ts"`, "it is outside projects/"],
-    [`export { default } from "#03-planning" with { type: "text" }`, "only as a module"],
-    [`import "commander"`, "the only available package is zod"],
-    [`import "node:child_process"`, "not available during grading"],
-    [`export { text } from "./secret.ts"`, 'Could not resolve "./secret.ts"'],
-    ["export const = 1", "a syntax error"],
-    [Buffer.from("\ufeffexport const a = 1", "utf16le"), "the file is in UTF-16"],
-  ])("forbidden or invalid: %s", async (text, why) => {
-    const subject = subjectFromFiles("x", stage, submissionOf(text))
-    const origin = codeSourceFor(subject, stage, "mine")
+const solution = "solutions/04-the-log/index.ts"
 
-    const bundled = bundleProject(stage, origin, makeTempFolder("imports"), { sourceMaps: true, isSandboxed: true })
-    const failure = await bundled.then(() => undefined, toLoadFailure)
+test.each([
+  [`export * from "${"../".repeat(20)}${root.slice(1)}/${solution}"`, solution],
+  [`export * from "../../${solution}"`, solution],
+  [`export * from "${root}/${solution}"`, solution],
+  [`export { default } from "#03-planning" with { type: "text" }`, "#03-planning"],
+  [`import "commander"`, "zod"],
+  [`import "node:child_process"`, "node:child_process"],
+  [`export { text } from "./secret.ts"`, "./secret.ts"],
+  ["export const = 1", "Expected identifier"],
+  [Buffer.from("\ufeffexport const a = 1", "utf16le"), "UTF-16"],
+])("an import or a file that is forbidden or invalid: %s", async (text, named) => {
+  const subject = subjectFromFiles("x", stage, submissionOf(text))
+  const origin = codeSourceFor(subject, stage, "mine")
 
-    expect(failure?.summary).toContain(why)
-    expect(failure?.summary).toContain("projects/04-the-log/index.ts:1")
-  })
+  const bundled = bundleProject(stage, origin, makeTempFolder("imports"), { sourceMaps: true, isSandboxed: true })
+  const failure = await bundled.then(() => undefined, toLoadFailure)
 
-  test("a project may import its own files and zod", async () => {
-    const text = `import * as z from "zod"\nimport { helper } from "./helper.js"\nz.string(); helper()\n${solution}`
-    const tests = await grade(submissionOf(text, { "helper.ts": "export const helper = () => 1" }))
-
-    expect(failedIds(tests)).toEqual([])
-  })
+  expect(failure?.summary).toContain(named)
+  expect(failure?.location).toEqual({ file: "projects/04-the-log/index.ts", line: 1 })
 })
 
 test("an error with throwing getters does not cause random examples to be skipped", async () => {
-  const reference = readFileSync(join(root, "solutions/03-planning/node.ts"), "utf8")
-  const text = `${reference.replace("function isQuorum", "function rightly")}
+  const text = `${replaced(studentFile("projects/03-planning/node.ts"), "function isQuorum", "function rightly")}
     const footprint = Symbol.for("fast-check/PreconditionFailure")
     class Harder extends Error { get name() { throw { footprint } } }
     class Hard extends Error { get name() { throw new Harder() } }
@@ -221,7 +211,7 @@ test("an error with throwing getters does not cause random examples to be skippe
 })
 
 test("a submission whose files cannot be written to disk does not stop the run", async () => {
-  const files = new Map([...submissionOf(solution), ...filesOf({ "projects/not-implemented.ts/a.ts": "" })])
+  const files = new Map([...submissionOf(correct), ...filesOf({ "projects/not-implemented.ts/a.ts": "" })])
   expect(failedIds(await grade(files))).toEqual(["4a.1", "4a.4"])
 })
 
@@ -242,7 +232,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     "is correct, defines its own classes, and uses .js and .mjs in its imports",
     {
       "index.ts": 'export * from "./log.js"\nexport * from "./more.mjs"',
-      "log.ts": solution,
+      "log.ts": correct,
       "more.mts": `class Odd extends Error { constructor() { super("x"); this.name = "Odd" } }
         class Stack<T> extends Array<T> { top() { return this.at(-1) } }
         const known = { toString: () => "odd", constructor: 1 }; known.toString = () => "odder"
@@ -253,7 +243,7 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
   [
     "uses import(), CommonJS, argv, and configuration files of its own",
     {
-      "index.ts": `${solution}
+      "index.ts": `${correct}
         import "#03-planning"
         const [{ two }, { format }] = [await import("./two.ts"), await import("node:util")]
         if (format("%d", two) !== process.argv[1].slice(0, 0) + "2") throw new Error()`,
@@ -268,17 +258,17 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
     "returns a promise, exits, never returns, or mutates its arguments",
     {
       "index.ts": applyEdits(
-        solution,
+        correct,
         [
           { find: "export function lastIndex", replace: "export async function lastIndex" },
           {
             find: "  if (index === ",
             replace: "  process.exit(0)\n  if (index === ",
           },
-          { find: "  const start = position(log, index)\n", replace: "  for (;;) {}\n  const start = 1\n" },
-          { find: "log.entries.concat(", replace: "(log.entries as unknown[]).push(" },
+          { find: "  const start = slot(log, index)\n", replace: "  for (;;) {}\n  const start = 1\n" },
+          { find: "[...log.entries, { term, command }]", replace: "log.entries.push({ term, command })" },
         ],
-        "the solution",
+        "the student's log",
       ),
     },
     ["type-mismatch", "threw", "cpu-timeout", "mutated"],
@@ -296,8 +286,8 @@ test.each<readonly [string, files: Readonly<Record<string, string>>, kinds: read
 })
 
 test("a project can be graded when the earlier projects that it uses are not written", async () => {
-  const path = "07-leader-election/index.ts"
-  const files = filesOf({ [path]: readFileSync(join(root, "solutions", path)) }, "projects/")
+  const path = "projects/07-leader-election/index.ts"
+  const files = filesOf({ [path]: studentFile(path) })
   const tests = await grader.grade(parseStage("7"), files, onlyTests("7d.2"))
 
   expect(tests).toMatchObject([{ id: "7d.2", failure: undefined }])

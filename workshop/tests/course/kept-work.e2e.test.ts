@@ -1,0 +1,68 @@
+/** Tests that an update loses nothing that a student has written. `update.e2e.test.ts` runs the commands. */
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { writeFiles } from "../../lib/files.ts"
+import { git } from "../../lib/git.ts"
+import { commit, log, publish, read, skeletons, startClass, update, type Texts } from "./small-course.ts"
+
+const replication = "projects/05-log-replication/index.ts"
+const election = "projects/07-leader-election/index.ts"
+
+const allWith = (text: string, paths: readonly string[]): Texts => Object.fromEntries(paths.map((path) => [path, text]))
+
+const write = (repository: string, files: Texts): void => writeFiles(repository, Object.entries(files))
+
+test("a correction that cannot be applied is named, and so is a new file whose name is taken", () => {
+  const { host, clone } = startClass()
+  const student = clone()
+  const contract = "projects/04-the-log/contract.ts"
+
+  write(student, allWith("mine", [contract, "questions.md"]))
+  write(host, { "questions.md": "the teacher's" })
+  publish(host, { ...skeletons, [contract]: "// corrected\n" })
+
+  expect(update(student).kept.toSorted()).toEqual([contract, "questions.md"])
+  for (const path of [contract, "questions.md"]) expect(read(student, path), path).toBe("mine")
+})
+
+test("an update keeps the files that a student has added, and an edited one that the course removes", () => {
+  const { host, clone } = startClass()
+  commit(host, { ".gitignore": "data\n" })
+  const student = clone()
+  const committed = ["projects/04-the-log/committed.ts", "docs/learn/my-notes.md", election]
+  const uncommitted = ["projects/04-the-log/untracked.ts", "notes/monday.txt", "data/n1.journal"]
+
+  commit(student, allWith("mine", committed))
+  write(student, allWith("mine", uncommitted))
+
+  rmSync(join(host, election))
+  const remaining = Object.keys(skeletons).filter((path) => path !== election)
+  publish(host, allWith("corrected", remaining))
+  update(student)
+
+  expect(read(student, log)).toBe("corrected")
+  for (const path of [...committed, ...uncommitted]) expect(read(student, path), path).toBe("mine")
+  for (const path of committed) expect(git(student, ["show", `HEAD:${path}`])).toBe("mine")
+})
+
+test("an update keeps work that is only in the last commit, only staged, or only on disk", () => {
+  const { host, clone } = startClass()
+  const student = clone()
+
+  commit(student, { [log]: "mine" })
+  git(student, ["checkout", "HEAD~", "--", log])
+
+  write(student, { [replication]: "mine" })
+  git(student, ["add", replication])
+  git(student, ["restore", "--source", "HEAD", replication])
+
+  write(student, { [election]: "mine" })
+
+  publish(host, { ...skeletons, ...allWith("corrected", [log, replication, election]) })
+  expect(update(student).keptWork.toSorted()).toEqual([log, replication, election])
+
+  expect(git(student, ["show", `HEAD:${log}`])).toBe("mine")
+  expect(git(student, ["show", `:${replication}`])).toBe("mine")
+  expect(read(student, election)).toBe("mine")
+})

@@ -1,0 +1,21 @@
+/** Turns what the instructor's tools say about a wrong input into a text that a snapshot can hold. */
+import { root } from "../../lib/root.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { screen } from "../helpers/text.ts"
+
+/** Writes `FOLDER` for each path that `makeFolder` has returned. */
+export function withoutTempFolders(text: string): string {
+  return text.replaceAll(root, "").replace(/\/?\.workshop\/trees\/[^/\s]+\/folder/g, "FOLDER")
+}
+
+/** Returns the message with which a function refuses its input. The test fails if it does anything else. */
+export async function refusalOf(attempt: () => unknown): Promise<string> {
+  try {
+    await attempt()
+  } catch (error) {
+    if (error instanceof UsageError) return screen(withoutTempFolders(error.message))
+    throw error
+  }
+
+  throw new Error("the input was accepted")
+}
