@@ -1,5 +1,5 @@
 /** Tests the submissions of a class that shares a repository, with a branch for each student. */
-import { cpSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
@@ -13,7 +13,8 @@ import {
   type StudentOutcome,
 } from "../../../teach/together/together.ts"
 import { parseStages } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { writeFiles } from "../../../lib/files.ts"
+import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { skeletonIn } from "../../../test-runner/progress/language.ts"
 import { person } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -26,8 +27,6 @@ const election = "projects/07-leader-election/index.ts"
 
 const git = (...args: readonly string[]): string => runGit(clone, args)
 
-const votesTwice = solutionWithBug("vote-twice").get(election) ?? ""
-
 function push(branch: string, text?: string): void {
   if (text !== undefined) writeFileSync(join(clone, election), text)
 
@@ -38,9 +37,7 @@ function push(branch: string, text?: string): void {
 
 beforeAll(() => {
   runGit(scratch, ["init", "--bare", "origin.git"])
-  for (const { name } of parseStages("3-7")) {
-    cpSync(join(root, "solutions", name), join(clone, "projects", name), { recursive: true })
-  }
+  writeFiles(clone, [[election, ""]])
 
   git("init", "--quiet", "--initial-branch", "main")
   git("remote", "add", "origin", join(scratch, "origin.git"))
@@ -49,7 +46,7 @@ beforeAll(() => {
   git("push", "--quiet", "origin", "HEAD:main")
 
   push("ann")
-  push("team/ben", votesTwice)
+  push("team/ben", "// by Ben")
 })
 
 test("each branch except the main one is fetched as a student's submission, until it is deleted", () => {
@@ -59,7 +56,7 @@ test("each branch except the main one is fetched as a student's submission, unti
   expect(work.map(({ authors }) => authors[0]?.student)).toEqual(["ann", "cleo", "team/ben"])
 
   const { files, commit } = readSubmission(work.at(-1) ?? expect.fail("ben not found"), parseStages("7"))
-  expect(files.get(election)?.toString()).toBe(votesTwice)
+  expect(files.get(election)?.toString()).toBe("// by Ben")
   expect(commit).toBe(git("rev-parse", "origin/team/ben"))
 
   expect(findSubmissions(clone).work).toHaveLength(2)
@@ -104,19 +101,19 @@ test("without a network, nothing is collected, since an old copy would prove not
 
 test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
   const outcomes: StudentOutcome[] = []
-  const [ann = expect.fail("ann not found"), ...others] = findSubmissions(clone).work
-
+  const correct = Object.fromEntries(referenceSubmission(undefined))
+  const folder = makeFolder(correct)
   const all = [
-    { ...ann, authors: [...ann.authors, person("Cy", "3")] },
-    ...others,
-    { authors: [person("dee", "dee")], folder: clone },
+    { authors: [person("ann"), person("Cy", "3")], folder },
+    { authors: [person("ben")], folder: makeFolder({ ...correct, ...Object.fromEntries(solutionWithBug("vote-twice")) }) },
+    { authors: [person("dee", "dee")], folder },
   ]
 
-  const combined = await tryTogether(all, { schedules: 10, seconds: 300 }, (outcome) => outcomes.push(outcome))
+  const combined = await tryTogether(all, { schedules: 30, seconds: 300 }, (outcome) => outcomes.push(outcome))
 
   expect(outcomes).toMatchObject([
     { student: "ann & Cy", verdict: null },
-    { student: "team/ben", verdict: { property: "Election Safety" } },
+    { student: "ben", verdict: { property: "Election Safety" } },
     { student: "dee", verdict: null },
   ])
   expect(combined).toEqual([{ members: ["ann & Cy", "dee"], verdict: null }])

@@ -56,7 +56,7 @@ describe.skipIf(process.platform === "win32")("the student's own earlier project
       [log, "log.base.index + log.entries.length", "log.base.index + log.entries.length + more"],
       [replication, "lastIndex(node.log) + 1", "lastIndex(node.log, 1)"],
     ])
-    expect(await gradeOn("5a.1", files)).toEqual({ passes: true, isOnOwn: true })
+    expect(await gradeOn("5a.2", files)).toEqual({ passes: true, isOnOwn: true })
   })
 
   test("do not include wrong work that comes later on the student's route", async () => {

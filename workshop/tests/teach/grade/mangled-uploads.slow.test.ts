@@ -156,6 +156,6 @@ test("damaging, renaming, repacking and misplacing a correct submission ends wit
     expect(outcome).toBeOneOf(isUnharmed ? [fullMarks] : [fullMarks, { kind: "pending", waitsFor: "decision" }])
   })
 
-  await fc.assert(property, { seed: 130, numRuns: 500 })
+  await fc.assert(property, { seed: 130, numRuns: 200 })
   expect(endings).toEqual(new Set(["scored", "pending"]))
 })

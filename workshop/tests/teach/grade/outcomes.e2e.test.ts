@@ -1,8 +1,8 @@
 /** Tests that work which we cannot judge has no number, and how the instructor settles it. The results are made up. */
-import { readFileSync, renameSync, truncateSync } from "node:fs"
+import { renameSync, truncateSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { readSkeletons } from "../../../course/skeletons.ts"
+import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
 import { stages } from "../../../course/stages.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
@@ -13,6 +13,7 @@ import { collection, entry } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectFailure, expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
 import { studentFile, studentProjectFiles } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 import { cloneInto, makeHost, pushTo } from "./repositories.ts"
 import { collectFrom, correctLog, logFile, zip } from "./uploads.ts"
 
@@ -209,7 +210,7 @@ describe.skipIf(process.platform === "win32")("a decision", () => {
     await course.collect(withCode(workPassing(6), "// mine\n copied();"), "4-5")
     expect(course.scores()).toEqual(["ben 6 0"])
 
-    await course.collect(withCode(workPassing(6), "rewritten()"), "5")
+    await course.collect(withCode("b()", "rewritten()"), "5")
     expect(course.scores()).toEqual(["ben 6 8"])
   })
 
@@ -261,7 +262,7 @@ describe.skipIf(process.platform === "win32")("a decision", () => {
 
 test.skipIf(process.platform === "win32")("--no-course prints a row for each student's files as they are", async () => {
   const source = makeFolder({
-    "ben/index.ts": readFileSync(new URL("../../../../docs/teach/class/ben/index.ts", import.meta.url)),
+    "ben/index.ts": replaced(skeletonOf(logFile), /return notImplemented\("lastIndex".*/, "return 0"),
     "cy/index.ts": `import "node:child_process"\n${correctLog()}`,
     "dev.7z": "some bytes",
   })

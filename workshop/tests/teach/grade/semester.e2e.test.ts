@@ -5,6 +5,7 @@ import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { describe, expect, test } from "vitest"
 import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
+import { parseStage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { childEnvironment, runToEnd } from "../../helpers/clone.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
@@ -38,8 +39,9 @@ describe.skipIf(process.platform === "win32")("a course", () => {
     const course = new CourseFolder("", { "roster.csv": "ada" })
 
     // The projects do not load, which makes the runs quick.
-    const runs = [logFile, replicationFile].map((file, i) => {
-      const words = course.command(`${makeFolder({ [`ada/${file}`]: "const = 1" })} ${4 + i}`).split(" ")
+    const runs = ["2", "4"].map((project) => {
+      const file = `projects/${parseStage(project).name}/index.ts`
+      const words = course.command(`${makeFolder({ [`ada/${file}`]: "const = 1" })} ${project}`).split(" ")
       const script = join(root, "workshop/bin/workshop.js")
       return runToEnd(spawn(process.execPath, [script, ...words], { env: childEnvironment() }))
     })
@@ -100,7 +102,7 @@ describe.skipIf(process.platform === "win32")("a course", () => {
 
     expect(course.scores()).toEqual(["ben 5", "dev 8"])
     expect(course.read("out/students/dev/feedback.md")).toContain("An appeal")
-    await expectSuccess(course.command("--history ben"), /^ben: 5 of 10.*✔ \w+: 5 of 10.*○ \w+: /)
+    await expectSuccess(course.command("--history ben"), /^ben: 5 of 10.*✔ \w+: 5 of 10.*· \w+: /)
   })
 
   test("fetches what was pushed since a folder of clones was made", async () => {

@@ -4,6 +4,7 @@
  * in grading.
  */
 import { rmSync, symlinkSync } from "node:fs"
+import { devNull } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, onTestFinished, test } from "vitest"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
@@ -110,7 +111,7 @@ test("both refuse the same things at run time", async () => {
     'eval("1")',
     "RegExp.$1",
     'fs.readFileSync("package.json")',
-    `await promises.appendFile(${JSON.stringify(join(makeFolder(), "debug.log"))}, "")`,
+    `await promises.appendFile(${JSON.stringify(devNull)}, "")`,
   ]
   const subject = projectWith(`
     import fs from "node:fs"; import promises from "node:fs/promises"; import { inspect } from "node:util"

@@ -21,15 +21,15 @@ test("the recorded test is tried first", async () => {
   await clone.expectSuccess("verify 2 --bug the-bug", /the-bug .* 2a\.3 /)
 })
 
-test("an outdated record changes no verdict, and only --record replaces it", async () => {
+test("an outdated record changes no verdict, and --record replaces it", async () => {
   const removedTest = "2z.1"
   const outdated = JSON.stringify({ "the-bug": removedTest, "a-removed-bug": "2a.1" })
   clone.write(record, outdated)
 
-  await clone.expectSuccess("verify 2 --quick", /✔ 2 .* 1 of 1 /)
+  await clone.expectSuccess("verify 2 --bug the-bug", /the-bug .* 2[a-y]\.\d/)
   expect(clone.read(record)).toBe(outdated)
 
-  await clone.expectSuccess("verify 2 --quick --record", /✔ 2 .* 1 of 1 /)
+  await clone.expectSuccess("verify 2 --record", /✔ 2 .* 1 of 1 /)
 
   // Several tests catch the bug. The one that happened to be fastest is recorded.
   const catcher = /2[a-z]\.\d+/.exec(clone.read(record))?.[0]
