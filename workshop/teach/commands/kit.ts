@@ -4,11 +4,11 @@
  */
 import { resolve } from "node:path"
 import { requireEmptyFolder } from "../../lib/empty-folder.ts"
-import { makeKit, releaseSolutions, updateKit, type KitContents } from "../kit/make.ts"
+import { contentsOf, makeKit, releaseSolutions, updateKit, type KitContents } from "../kit/make.ts"
 import { hashSources, requireRecorded } from "../kit/up-to-date.ts"
 import { siteFiles } from "../site/site.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
-import { kitFile, parseStages, stagesOf } from "../../course/stages.ts"
+import { kitFile, parseStages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { print } from "../../lib/text/output.ts"
@@ -63,12 +63,11 @@ function chooseWork(folder: string, options: KitOptions): () => Promise<void> | 
   if (without !== undefined) throw new UsageError(`${folder} is already a kit: --without needs a new folder`)
 
   if (update) {
-    const contents = {
-      suites: existing.suites,
-      references: existing.sealed.length > 0,
-      released: stagesOf([...existing.released, ...released.map(({ n }) => n)]),
-      repositoryUrl: address ?? existing.address,
-    }
+    const contents = contentsOf({
+      ...existing,
+      released: [...existing.released, ...released.map(({ n }) => n)],
+      address: address ?? existing.address,
+    })
     return () => bringUpToDate(out, contents)
   }
 

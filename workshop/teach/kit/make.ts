@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { filesIn, workshopVersion, writeFiles, hashFiles, type Files } from "../../lib/files.ts"
 import { git, tryGit } from "../../lib/git.ts"
 import type { Kit } from "../../course/sealed/kit-info.ts"
-import { folder, kitFile, referenceFolders, stages, type Stage } from "../../course/stages.ts"
+import { folder, kitFile, referenceFolders, stages, stagesOf, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { commandFiles, plainFiles, referenceFiles, type SealedParts } from "./contents.ts"
@@ -24,6 +24,11 @@ export interface KitContents extends SealedParts {
   readonly released: readonly Stage[]
   /** The URL of the git repository that students clone, and get updates from. `kit.json` stores it as `address`. */
   readonly repositoryUrl: string | undefined
+}
+
+/** What an existing kit has, and so what an update gives it again. */
+export function contentsOf({ suites, sealed, released, address }: Kit): KitContents {
+  return { suites, references: sealed.length > 0, released: stagesOf(released), repositoryUrl: address }
 }
 
 export interface NewKit {

@@ -7,6 +7,8 @@ import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { kit } from "../../../teach/commands/kit.ts"
+import { contentsOf } from "../../../teach/kit/make.ts"
+import { readKit } from "../../../course/sealed/kit-info.ts"
 import { filesIn, typeScriptFilesIn } from "../../../lib/files.ts"
 import { freePort } from "../../../lib/ports.ts"
 import { unseal } from "../../../course/sealed/seal.ts"
@@ -88,6 +90,12 @@ describe("a kit", () => {
     expect(JSON.parse(read("kit.json"))).toMatchObject({ suites: true, released: [] })
     expect(read("README.md")).toMatch(/workshop blame 5[^]*test 5 --on reference/)
     expect(read("README.md")).not.toContain("<!--")
+  })
+
+  // `update.e2e.test.ts` really updates a kit, but one without suites.
+  test("would keep its suites and solutions in an update", () => {
+    const contents = contentsOf(readKit(kitFolder) ?? expect.fail("not a kit"))
+    expect(contents).toMatchObject({ suites: true, references: true })
   })
 
   test("has one commit and no uncommitted files", () => {
