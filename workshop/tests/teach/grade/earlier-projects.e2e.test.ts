@@ -66,11 +66,11 @@ describe.skipIf(process.platform === "win32")("the student's own earlier project
   })
 
   test.each([
-    { what: "are not tried if the project passes without them", id: "5a.1", kind: undefined, isTried: false },
-    { what: "are not tried if the project imports none", id: "4a.1", kind: "wrong-result", isTried: false },
-    { what: "are not used for a mistake in the project itself", id: "5a.1", kind: "wrong-result", isTried: true },
-    { what: "are not used if the project does not load either way", id: "5a.1", kind: "load", isTried: true },
-  ] as const)("$what", async ({ id, kind, isTried }) => {
+    ["are not tried if the project passes without them", { id: "5a.1", kind: undefined, isTried: false }],
+    ["are not tried if the project imports none", { id: "4a.1", kind: "wrong-result", isTried: false }],
+    ["are not used for a mistake in the project itself", { id: "5a.1", kind: "wrong-result", isTried: true }],
+    ["are not used if the project does not load either way", { id: "5a.1", kind: "load", isTried: true }],
+  ] as const)("%s", async (_, { id, kind, isTried }) => {
     const tests = makeResults({ id, rules: [1], failure: kind && { kind, summary: "the same" } })
     const grade = vi.fn<SubmissionGrader["grade"]>().mockResolvedValue(tests)
 

@@ -31,10 +31,10 @@ test.each(stages)("passing every test of project $n earns all its points", async
   expect(share).toBe(1)
 })
 
-test.each<{ n: string; more: string[] }>([
-  { n: "1", more: ["1b.23", "1b.25", "1b.26"] }, // these speed up the server's timers and block its writes
-  { n: "5", more: [] },
-])("in the sandbox, the reference solution to project $n passes a test from each group", async ({ n, more }) => {
+test.each<[string, readonly string[]]>([
+  ["1", ["1b.23", "1b.25", "1b.26"]], // these speed up the server's timers and block its writes
+  ["5", []],
+])("in the sandbox, the reference solution to project %s passes a test from each group", async (n, more) => {
   const stage = parseStage(n)
   const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
   const isSelected = (id: string): boolean => id.endsWith(".1") || more.includes(id)
