@@ -1,4 +1,4 @@
-/** Tests the tests that students write in `projects/`. `own-work.e2e.test.ts` runs one in a kit. */
+/** Tests the tests that students write in `projects/`. `without-suites.e2e.test.ts` runs one in a kit. */
 import { expect, test } from "vitest"
 import { findUnrecorded } from "../../course/skeletons.ts"
 import { kvServerStage } from "../../course/stages.ts"

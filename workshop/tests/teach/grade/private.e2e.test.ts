@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { requireUsefulFiles } from "../../../teach/grade/run/private-tests.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { withoutSecrets, withPublicMessages } from "../../../teach/grade/run/secrets.ts"
 import { openPrivate } from "../../../teach/grade/settings/private.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { filesIn } from "../../../lib/files.ts"
@@ -14,6 +15,7 @@ import { missingRuns } from "../../../teach/grade/score/gradebook.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
+import { makeResults } from "../../helpers/outcomes.ts"
 import { expectSuccess } from "../../helpers/run-here.ts"
 import { replaced } from "../../helpers/text.ts"
 import { secretSeeds, secretTests as tests } from "./spy.ts"
@@ -90,6 +92,17 @@ describe("tests and bugs in a course folder", () => {
     await expect(list("throw new Error('oh')")).rejects.toThrow(/project 4: .*Error: oh$/m)
     await expect(list("\nconst = 1")).rejects.toThrow("a-reading.test.ts:2: Expected identifier")
   })
+})
+
+test("a test that fails with and without the secrets gets the message from the run without them", async () => {
+  const failing = (summary: string) => makeResults({ id: "4a.1", rules: [1], failure: { kind: "threw", summary } })
+  const runPublicly = () => Promise.resolve(failing("PUBLIC"))
+  const publicGrader = { testsOf: runPublicly, grade: runPublicly }
+
+  const records = await withPublicMessages({ tests: failing("SECRET") }, publicGrader, parseStage("4"), new Map())
+
+  expect(withoutSecrets(records)).toMatchObject([{ message: "PUBLIC" }])
+  expect(JSON.stringify(withoutSecrets(records))).not.toContain("SECRET")
 })
 
 // `gradescope.e2e.test.ts` runs a submission that spies on the secrets, and so shows that a result is like this one.
