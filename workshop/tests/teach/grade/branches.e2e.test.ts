@@ -105,7 +105,10 @@ test("the submissions run in one cluster; a server that votes twice is found and
   const folder = makeFolder(correct)
   const all = [
     { authors: [person("ann"), person("Cy", "3")], folder },
-    { authors: [person("ben")], folder: makeFolder({ ...correct, ...Object.fromEntries(solutionWithBug("vote-twice")) }) },
+    {
+      authors: [person("ben")],
+      folder: makeFolder({ ...correct, ...Object.fromEntries(solutionWithBug("vote-twice")) }),
+    },
     { authors: [person("dee", "dee")], folder },
   ]
 

@@ -31,7 +31,7 @@ test.each(stages)("passing every test of project $n earns all its points", async
   expect(share).toBe(1)
 })
 
-test.each<[string, readonly string[]]>([
+test.each<[string, string[]]>([
   ["1", ["1b.23", "1b.25", "1b.26"]], // these speed up the server's timers and block its writes
   ["5", []],
 ])("in the sandbox, the reference solution to project %s passes a test from each group", async (n, more) => {

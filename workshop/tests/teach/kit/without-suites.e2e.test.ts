@@ -1,4 +1,4 @@
-/** Tests the two kinds of kit without suites: one with sealed solutions, and a bare one, which has only released ones. */
+/** Tests the kits without suites: one with sealed solutions, and a bare one, which has only released solutions. */
 import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
