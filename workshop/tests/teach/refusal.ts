@@ -4,8 +4,8 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { screen } from "../helpers/text.ts"
 
 /** Writes `FOLDER` for each path that `makeFolder` has returned. */
-export function withoutTempFolders(text: string): string {
-  return text.replaceAll(root, "").replace(/\/?\.workshop\/trees\/[^/\s]+\/folder/g, "FOLDER")
+function withoutTempFolders(text: string): string {
+  return text.replaceAll(root, "").replaceAll("\\", "/").replace(/\/?\.workshop\/trees\/[^/\s]+\/folder/g, "FOLDER")
 }
 
 /** Returns the message with which a function refuses its input. The test fails if it does anything else. */

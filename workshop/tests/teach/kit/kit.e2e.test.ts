@@ -7,7 +7,6 @@ import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { kit } from "../../../teach/commands/kit.ts"
-import { contentsOf } from "../../../teach/kit/make.ts"
 import { readKit } from "../../../course/sealed/kit-info.ts"
 import { filesIn, typeScriptFilesIn } from "../../../lib/files.ts"
 import { freePort } from "../../../lib/ports.ts"
@@ -92,10 +91,14 @@ describe("a kit", () => {
     expect(read("README.md")).not.toContain("<!--")
   })
 
-  // `update.e2e.test.ts` really updates a kit, but one without suites.
-  test("would keep its suites and solutions in an update", () => {
-    const contents = contentsOf(readKit(kitFolder) ?? expect.fail("not a kit"))
-    expect(contents).toMatchObject({ suites: true, references: true })
+  // `update.e2e.test.ts` follows corrections all the way to the students, but in a kit without suites.
+  test("keeps its sealed suites and solutions in an update", async () => {
+    const { path } = newStudent()
+    await instructor.expectSuccess(`kit ${path} --update`, "")
+
+    expect(readKit(path)).toEqual(readKit(kitFolder))
+    expect(filesIn("sealed", path)).toEqual(filesIn("sealed", kitFolder))
+    expect(commitsIn(path)).toHaveLength(1)
   })
 
   test("has one commit and no uncommitted files", () => {
