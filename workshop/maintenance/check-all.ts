@@ -16,6 +16,9 @@ const quick = ["npm run tidy", "npm run lint", "npm run typecheck", 'npx prettie
  */
 const slow = "npx workshop verify --quick"
 
+/** Its output ends with its slowest files, so it is shown even if the tests pass. */
+const siteTests = "npm run test:site"
+
 /**
  * How many lines of a failed command's output are shown. This is enough for a failed test, or for the table of `verify`
  * and its problems.
@@ -44,6 +47,7 @@ async function run(command: string): Promise<Result> {
   const passed = child.exitCode === 0
   const seconds = ((performance.now() - start) / 1000).toFixed(1)
   const line = `${passed ? icon.pass : icon.fail} ${command.padEnd(40)}${seconds.padStart(7)} s\n`
+  if (passed && command === siteTests) process.stdout.write(output)
   process.stdout.write(line)
 
   const heading = bold(red(`${command} failed`))
@@ -53,7 +57,7 @@ async function run(command: string): Promise<Result> {
 
 async function buildAndVisitSite(): Promise<readonly Result[]> {
   const built = await run("npm run docs")
-  return built.passed ? [built, await run("npm run test:site")] : [built]
+  return built.passed ? [built, await run(siteTests)] : [built]
 }
 
 const quickResults = await Promise.all([...quick.map(run), buildAndVisitSite()])
