@@ -139,7 +139,7 @@ test("day 4: a numbered command is applied once, even if the leader is killed", 
 test("every command in the notes is run by a test", () => {
   const elsewhere = [
     "npx workshop together ", // branches.e2e.test.ts
-    "npx workshop lab --cluster ", // lab/page.e2e.test.ts
+    "npx workshop lab --cluster ", // lab/traffic-light-and-cluster.e2e.test.ts
   ]
   const known = [...typedHere, ...elsewhere]
 

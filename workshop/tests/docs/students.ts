@@ -2,20 +2,14 @@
 import { routeFile, stagesOnRoute, type Route } from "../../course/routes.ts"
 import { parseStages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
 import type { Repository } from "../helpers/clone.ts"
 
 /** The student has finished projects 3 to 7, with this planted bug. */
 export function writeWithBug(student: Repository, id: string): void {
-  const { stage, bug } = findBug(id)
   for (const { name } of parseStages("3-7")) student.solve(name)
-
-  for (const edit of bug.edits) {
-    const path = `projects/${stage.name}/${edit.file ?? "index.ts"}`
-    student.write(path, applyEdits(student.read(path), [edit], path))
-  }
+  student.plant(id)
 }
 
 /**

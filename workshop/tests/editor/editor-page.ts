@@ -1,6 +1,16 @@
 /** Drives the editor's page as a student would. */
 import type { BrowserContext, FrameLocator, Page } from "playwright-core"
+import type { WorkerFile } from "../../editor/build/editor-files.ts"
 import type { Texts } from "../../editor/protocol.ts"
+
+/**
+ * Makes the download of one of the editor's files last forever, which saves seconds in a test that does not need it.
+ * Without `types-worker.js`, no types are checked, and only the frames that are shown are loaded. Without `worker.js`,
+ * no tests run either.
+ */
+export async function withhold(visitor: BrowserContext | Page, file: WorkerFile): Promise<void> {
+  await visitor.route(`**/${file}`, () => undefined)
+}
 
 export class EditorPage {
   readonly page: Page
@@ -53,6 +63,12 @@ export class EditorPage {
   async verdict(): Promise<string> {
     await this.page.locator('#tests[data-over="true"], #tests [role=alert]').waitFor()
     return await this.page.locator("#tests").innerText()
+  }
+
+  /** Waits for the verdict, and returns whether it calls the project done. */
+  async isDone(): Promise<boolean> {
+    await this.verdict()
+    return await this.page.locator("#tests h2.good").isVisible()
   }
 
   /** Waits until the page has found a reason not to test the code, and returns it. */

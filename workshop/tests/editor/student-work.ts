@@ -8,6 +8,16 @@ import { typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { applyEdits, type Bug } from "../../test-runner/suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
+import { studentFile } from "../helpers/student-work.ts"
+import { replaced } from "../helpers/text.ts"
+
+export const logFile = "projects/04-the-log/index.ts"
+export const finishedLog = studentFile(logFile)
+
+/** Returns project 4 with one more line at the start of `lastIndex`. */
+export function withLine(code: string, text = finishedLog): string {
+  return replaced(text, /^export function lastIndex.*\n/m, `$&  ${code}\n`)
+}
 
 /** A project's reference solution as a student's work, perhaps with a planted bug or a variant. */
 export function solved(stage: Stage, { edits }: Pick<Bug, "edits"> = { edits: [] }): Texts {

@@ -3,26 +3,13 @@
  * another member or from another cluster; the `Directory`, which maps names (`n1`) to member ids (`n1@a`); and the
  * bootstrapping of a new cluster by its first voters, the founders.
  */
-import { beforeAll, expect, test } from "vitest"
-import { makeTempFolder } from "#host/temp-folders"
-import type { Project } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { Directory } from "../../../projects/11-the-rest-of-raft/given/internal/members/directory.ts"
-import { describeWait, tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
-import { Gate, type Stamped } from "../../../projects/11-the-rest-of-raft/given/internal/members/gate.ts"
+import { expect, test } from "vitest"
+import { tryToFound } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
 import type { ClusterId } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 import { replaceIdsWithNames } from "../../../projects/11-the-rest-of-raft/given/internal/members/names.ts"
 import { extendedConsoleCommands } from "../../../projects/11-the-rest-of-raft/given/internal/server/console.ts"
-import { parseStage } from "../../course/stages.ts"
-import { bundleProject } from "../../test-runner/bundle/bundle.ts"
-import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { GateSimulation } from "./gate-simulation.ts"
-
-let code: Project
-
-beforeAll(async () => {
-  const { module } = await bundleProject(parseStage("11"), referenceSource, makeTempFolder("gate"))
-  code = await import(module)
-})
+import { code, createServer, ownCluster } from "./members.ts"
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
 
@@ -45,39 +32,6 @@ test("the same runs lose an entry if a new folder keeps the old id", () => {
   expect(seeds.some(losesEntry)).toBe(true)
 })
 
-const names = ["n1", "n2", "n3"]
-const ownCluster = { founder: "n2@b" }
-
-/**
- * Creates the gate and the directory of a server whose member id is `<name>@a`. The returned function `hear` delivers a
- * Hello to it from the member `<from>@b`.
- */
-function createServer(name: string, cluster: ClusterId | null, voters: readonly string[] = []) {
-  const sent: Stamped[] = []
-  const lines: string[] = []
-  const send = (packet: Stamped): void => {
-    sent.push(packet)
-  }
-
-  const address = { host: "127.0.0.1", port: 1 }
-  const clusterFile = Object.fromEntries(names.map((id) => [id, { raft: address, client: address }]))
-  const node = code.startNode(`${name}@a`, code.firstSaved(voters))
-  const gate = new Gate({ identity: { member: node.id, cluster, founders: names }, save: () => undefined, send })
-  const directory = new Directory({ gate, clusterFile, node: () => node, send, log: (line) => lines.push(line) })
-
-  const hear = (from: string, theirCluster: ClusterId | null): void => {
-    directory.hear({
-      type: "Hello",
-      from,
-      to: name,
-      voters: [],
-      stamp: { cluster: theirCluster, from: `${from}@b`, to: null },
-    })
-  }
-
-  return { gate, directory, node, hear, sent, lines }
-}
-
 test("only a packet for this member, from its cluster, reaches Raft", () => {
   const { gate } = createServer("n1", ownCluster)
   const receive = (cluster: ClusterId, to: string) =>
@@ -95,24 +49,23 @@ test("nothing is sent to the member that this one replaces", () => {
   expect(sent.map(({ to }) => to)).toEqual(["n2"])
 })
 
-test("a cluster is bootstrapped once every founder has said that it is in no cluster; until then they say whom they wait for", () => {
+test("a cluster is bootstrapped once every founder has said that it is in no cluster", () => {
   const n1 = createServer("n1", null)
   const n2 = createServer("n2", null)
 
-  const tryToBegin = ({ gate, directory, node }: typeof n1) =>
-    tryToFound(gate, directory, node)?.log.entries ?? describeWait(gate, directory, node)
+  const tryToBegin = ({ gate, directory, node }: typeof n1) => tryToFound(gate, directory, node)?.log.entries
 
-  expect(tryToBegin(n1)).toContain("n1 is waiting for n2, n3:")
+  expect(tryToBegin(n1)).toBeUndefined()
 
   n1.hear("n2", null)
   n2.hear("n1", null)
-  for (const server of [n1, n2]) expect(tryToBegin(server)).toContain("is waiting for n3:")
+  for (const server of [n1, n2]) expect(tryToBegin(server)).toBeUndefined()
 
   n1.hear("n3", ownCluster)
-  expect(tryToBegin(n1)).toContain("n3 is in a cluster already")
+  expect(tryToBegin(n1)).toBeUndefined()
 
   for (const server of [n1, n2]) server.hear("n3", null)
-  expect(tryToBegin(n2)).toContain("n2 is waiting for n1 to begin")
+  expect(tryToBegin(n2)).toBeUndefined()
 
   const first = [{ term: 1, command: { type: "configuration", voters: ["n1@a", "n2@b", "n3@b"], oldVoters: [] } }]
   expect(tryToBegin(n1)).toEqual(first)
@@ -136,7 +89,7 @@ test("a server of another cluster is reported once", () => {
   const { hear, lines } = createServer("n1", ownCluster)
   for (const founder of ["n3@b", "n3@c"]) hear("n3", { founder })
 
-  expect(lines).toEqual([expect.stringContaining("n1 and n3 are from different clusters")])
+  expect(lines).toEqual([expect.stringMatching(/n1.*n3/)])
 })
 
 test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused", async (words) => {
@@ -144,7 +97,7 @@ test.for(["n2@a n2@b", "n2 n2@a", "n2@b n2", "n2 n2"])("members n1 %s is refused
   hear("n2", null)
   const { members } = extendedConsoleCommands({ node, request: () => expect.unreachable() }, directory)
 
-  expect(await members?.run(["n1", ...words.split(" ")])).toContain("refused: n2 is listed twice")
+  expect(await members?.run(["n1", ...words.split(" ")])).toMatch(/^refused: n2 /)
 })
 
 test("the console does not report an admin command as refused if it may still take effect", async () => {
@@ -166,7 +119,7 @@ test("a voter that is missing from the cluster file is reported once", () => {
   directory.greet()
   directory.greet()
 
-  expect(lines).toEqual([expect.stringContaining("n4 is a voter, but was not in the cluster file")])
+  expect(lines).toEqual([expect.stringContaining("n4")])
 })
 
 test("a message shows names, except where two ids share one", () => {

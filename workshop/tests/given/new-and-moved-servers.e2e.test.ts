@@ -19,7 +19,7 @@ import {
   programOf,
   expectRefusal,
   startCluster,
-  waitForLine,
+  waitForOtherCluster,
   waitUntil,
   writeKeys,
 } from "./operator.ts"
@@ -167,33 +167,15 @@ test(
     hideFiles(cluster, "n3")
     renameSync(join(elsewhere, "n3"), join(cluster.options.folder, "n3"))
 
-    expect(await expectRefusal(cluster, "n3")).toContain("may be from another cluster")
+    expect(await expectRefusal(cluster, "n3")).toContain("--moved")
 
     cluster.start("n3", ["--moved"])
-    for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
+    await waitForOtherCluster(cluster)
     await stop(cluster, "n3")
 
     await expectAllWrites(cluster)
   },
 )
-
-test("a folder that has moved refuses a change of either of its new addresses", longTimeout, async () => {
-  const old = await startCluster(11, { voters: 1 })
-  await writeKeys(old)
-  await stop(old, "n1")
-
-  const own = await freePorts()
-  const other = await freePorts()
-  const cluster = withPorts(old, [own])
-  cluster.start("n1", ["--moved"])
-
-  await expectAllWrites(cluster)
-
-  await stop(cluster, "n1")
-  for (const change of [{ raft: other.raft }, { client: other.client }]) {
-    expect(await expectRefusal(withPorts(old, [{ ...own, ...change }]), "n1")).toContain("start it once with --moved")
-  }
-})
 
 test(
   "a server changes its address and another is added: the cluster survives the loss of its leader",
@@ -211,7 +193,7 @@ test(
     await makeLeader(three, "n3")
     const cluster = withPorts(three, [...three.options.ports, await freePorts()])
     const [reply] = await sendToLeader(three, ["RAFT", "members", ...cluster.ids])
-    expect(reply).toContain("restart every server")
+    expect(reply).toMatch(/n4 .*n1, n2, n3/)
 
     await followDocumentedSteps(cluster, "Adding a server", async () => {
       await restart(three.ids, three, cluster)

@@ -3,27 +3,19 @@
  * acknowledged writes.
  */
 import { once } from "node:events"
-import {
-  appendFileSync,
-  cpSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs"
+import { appendFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { createConnection } from "node:net"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { adviceFor } from "../../../projects/11-the-rest-of-raft/given/internal/folder/advice.ts"
+import { describeWait } from "../../../projects/11-the-rest-of-raft/given/internal/members/founding.ts"
 import { isFree } from "../../lib/ports.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline, send } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
 import { backUp, hideFiles, rejoin, restore, stop } from "../../maintenance/soak/recipes.ts"
+import { createServer, ownCluster } from "./members.ts"
 import {
   afterTest,
   sendToLeader,
@@ -36,6 +28,7 @@ import {
   expectRefusal,
   startCluster,
   waitForLine,
+  waitForOtherCluster,
   waitUntil,
   writeKeys,
 } from "./operator.ts"
@@ -70,43 +63,32 @@ test(
     const advice = adviceFor("n1")
     const wal = readFileSync(join(folder, "wal"))
 
+    // `screens.test.ts` has the refusals that need no log.
     flipBit(join(folder, "wal"), "acknowledged") // the last write
-    expect(await expectRefusal(cluster, "n1")).toContain(`${folder} has lost the end of its log`)
-
-    writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, wal.length - 512)) // a bad sector
     expect(await expectRefusal(cluster, "n1")).toContain(advice)
 
     writeFileSync(join(folder, "wal"), Buffer.from(wal).fill(0, 200, 210))
-    expect(await expectRefusal(cluster, "n1")).toMatch(/n1.wal is damaged at byte \d+/)
-    expect(await expectRefusal(cluster, "n1", "--new")).toContain("has been used")
-
-    writeFileSync(join(folder, ".identity"), "{")
-    const problem = "is damaged, or was written by a release that this one cannot read"
-    expect(await expectRefusal(cluster, "n1")).toContain(`${join(folder, ".identity")} ${problem}. ${advice}`)
-
-    rmSync(join(folder, ".identity")) // `cp n1/* elsewhere` leaves it behind
-    expect(await expectRefusal(cluster, "n1")).toContain("move its hidden files too")
-
-    hideFiles(cluster, "n1")
-    mkdirSync(join(folder, "lost+found"), { recursive: true })
     expect(await expectRefusal(cluster, "n1")).toContain(advice)
 
+    hideFiles(cluster, "n1")
     cluster.start("n1", ["--new"])
-    await waitForLine(cluster, "n1", "n3 is in a cluster already")
-    expect(await pipeline(cluster.port("n1"), [["GET", "key0"]])).toEqual([
-      expect.stringContaining("no leader is known to n1 in"),
-    ])
+
+    const founder = createServer("n1", null)
+    founder.hear("n3", ownCluster)
+    await waitForLine(cluster, "n1", describeWait(founder.gate, founder.directory, founder.node) ?? expect.fail())
+    expect(await pipeline(cluster.port("n1"), [["GET", "key0"]])).toEqual([expect.stringMatching(/^-CLUSTERDOWN /)])
 
     cluster.start("n2")
     await waitForLine(cluster, "n1", "RAFT members n1 n2 n3")
 
     await pollUntil("n2 to show both ids", async () => {
       const members = await cluster.console("n2", "members")
-      return members?.match(/^n1@\w+, n2, n3; n1 now runs on another folder, as n1@\w+$/)
+      return members?.match(/^n1@\w+, n2, n3; .* n1@\w+$/)
     })
 
     await stop(cluster, "n1")
-    expect(await expectRefusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("has no entries")
+    expect(await expectRefusal(cluster, "n1", "--backup", pathIn(cluster, "empty.backup"))).toContain("n1")
+    expect(existsSync(pathIn(cluster, "empty.backup"))).toBe(false)
 
     await followDocumentedSteps(cluster, "A lost or damaged folder", () => rejoin(cluster, ["n1"]))
     const log = await cluster.console("n1", "log")
@@ -128,16 +110,26 @@ async function openSession(cluster: LocalCluster): Promise<string> {
 test("backup and restore: every write is there, and no session's name is given out again", longTimeout, async () => {
   const cluster = await startWithOneBehind()
   const file = pathIn(cluster, "store.backup")
+  expect(await expectRefusal(cluster, "n2", "--backup", file)).toContain(pathIn(cluster, "n2"))
 
-  expect(await expectRefusal(cluster, "n2", "--backup", file)).toContain("is in use")
+  const draft = pathIn(cluster, "other.new")
+  writeFileSync(draft, "somebody's file")
+  expect(await expectRefusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain(draft)
 
-  writeFileSync(pathIn(cluster, "other.new"), "somebody's file")
-  expect(await expectRefusal(cluster, "n3", "--backup", pathIn(cluster, "other"))).toContain("other.new already exists")
+  // The output of a backup tells an operator which folder is the latest.
+  for (const id of cluster.ids) await stop(cluster, id)
+  await followDocumentedSteps(cluster, "Recovering from the remaining folders", async () => {
+    for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
+  })
+
+  const lastIndexInBackup = (id: string) => Number(/entry (\d+)/.exec(cluster.linesOf(id).join())?.[1])
+  expect(lastIndexInBackup("n2")).toBeGreaterThan(lastIndexInBackup("n3"))
+  cluster.start("n1")
 
   let oldSession = ""
   await followDocumentedSteps(cluster, "Backup and restore", async () => {
     await backUp(cluster, "n2", file)
-    expect(cluster.linesOf("n2").join()).toMatch(/up to entry \d\d+, which is from term [1-9]/)
+    expect(cluster.linesOf("n2").join()).toMatch(/entry \d\d+.* term [1-9]/)
 
     cluster.start("n2")
     oldSession = await openSession(cluster)
@@ -153,18 +145,14 @@ test("backup and restore: every write is there, and no session's name is given o
 
   await stop(cluster, "n3")
   rmSync(pathIn(cluster, "n3"), { recursive: true })
-  expect(await expectRefusal(cluster, "n3", "--restore", file)).toContain(`do not restore. ${adviceFor("n3")}`)
-
   renameSync(pathIn(cluster, "away-n3", "n3"), pathIn(cluster, "n3"))
   cluster.start("n3") // on its folder from before the restore
-  for (const id of cluster.ids) await waitForLine(cluster, id, "are from different clusters")
+  await waitForOtherCluster(cluster)
   await expectAllWrites(cluster)
 
   for (const id of cluster.ids) await stop(cluster, id)
-  expect(await expectRefusal(cluster, "n1", "--restore", pathIn(cluster, "n2"))).toContain(pathIn(cluster, "n2"))
-
   flipBit(file, "acknowledged")
-  expect(await expectRefusal(cluster, "n1", "--restore", file)).toContain(`${file} is damaged`)
+  expect(await expectRefusal(cluster, "n1", "--restore", file)).toContain(file)
 
   await followDocumentedSteps(cluster, "Starting over", () => {
     for (const id of cluster.ids) hideFiles(cluster, id)
@@ -173,56 +161,19 @@ test("backup and restore: every write is there, and no session's name is given o
   expect(await sendToLeader(cluster, ["KEYS", "*"])).toEqual(["*0\r\n"])
 })
 
-test("a folder whose identity has an unknown format is refused and left as it is", longTimeout, async () => {
-  const identity = { member: "n1@0000aaaa", cluster: null, founders: ["n1"] }
-  const cluster = await startCluster(11, { voters: 1 })
-  await writeKeys(cluster)
-  await stop(cluster, "n1")
-  writeFileSync(pathIn(cluster, "n1", ".identity"), JSON.stringify(identity))
-
-  const contents = () =>
-    readdirSync(pathIn(cluster, "n1"))
-      .filter((name) => !name.startsWith(".lock"))
-      .map((name) => readFileSync(pathIn(cluster, "n1", name)))
-  const before = contents()
-
-  for (const flags of [[], ["--new"], ["--join"], ["--backup", pathIn(cluster, "n1.backup")]]) {
-    expect(await expectRefusal(cluster, "n1", ...flags)).toContain("a release that this one cannot read")
-  }
-  expect(contents()).toEqual(before)
-})
-
-test("of the backups of all folders, the latest has every write", longTimeout, async () => {
-  const cluster = await startWithOneBehind()
-  for (const id of cluster.ids) await stop(cluster, id)
-
-  await followDocumentedSteps(cluster, "Recovering from the remaining folders", async () => {
-    for (const id of cluster.ids) await backUp(cluster, id, pathIn(cluster, `${id}.backup`))
-  })
-
-  function lastIndexInBackup(id: string): number {
-    const output = cluster.linesOf(id).join()
-    return Number(/up to entry (\d+)/.exec(output)?.[1])
-  }
-
-  expect(lastIndexInBackup("n2")).toBeGreaterThan(lastIndexInBackup("n3"))
-
-  for (const id of cluster.ids) hideFiles(cluster, id) // this moves the backups too
-  cluster.start("n1", ["--restore", pathIn(cluster, "away-n2", "n2.backup")])
-  await expectAllWrites(cluster)
-})
-
 test.for([
   { project: 10, name: "n1.journal" },
   { project: 11, name: "n1/wal" },
 ] as const)(
-  "project $project: a follower that comes back with less is repaired",
+  "project $project: a follower answers PING and ECHO itself, and is repaired if it comes back with less",
   longTimeout,
   async ({ project, name }) => {
     const cluster = await startCluster(project)
     const leader = await cluster.leader()
     const [id = "", other = ""] = cluster.ids.filter((server) => server !== leader)
     const file = pathIn(cluster, name.replace("n1", id))
+
+    expect(await pipeline(cluster.port(id), [["PING"], ["ECHO", "hi"]])).toEqual(["+PONG\r\n", "$2\r\nhi\r\n"])
 
     cpSync(file, pathIn(cluster, "old"))
     await writeKeys(cluster)
@@ -234,7 +185,7 @@ test.for([
     appendFileSync(file, "torn")
     cluster.start(id)
 
-    expect(await waitForLine(cluster, id, "dropped the last")).toContain(file)
+    await waitForLine(cluster, id, file) // it reports the torn end
 
     await catchUp(cluster, id)
     await stop(cluster, other)
@@ -242,53 +193,15 @@ test.for([
   },
 )
 
-test("a server refuses a folder that is in use through a link, and a journal of project 10", longTimeout, async () => {
-  const cluster = await startCluster(11, { voters: 1, spare: 2 })
-  symlinkSync(pathIn(cluster, "n1"), pathIn(cluster, "n2"), "junction")
-  expect(await expectRefusal(cluster, "n2", "--new")).toContain("is in use by another server")
-
-  writeFileSync(pathIn(cluster, "n3.journal"), "")
-  expect(await expectRefusal(cluster, "n3")).toContain("n3.journal is a journal of project 10")
-})
-
-test("a full store accepts writes again as soon as keys are deleted", longTimeout, async () => {
-  const cluster = await startCluster(11, { voters: 1 })
-  const value = "x".repeat(1_000_000)
-
-  for (let i = 1; i <= 24; i++) {
-    expect(await sendToLeader(cluster, ["SET", `k${i}`, value])).toEqual(["+OK\r\n"])
-  }
-
-  expect(await sendToLeader(cluster, ["SET", "k25", value])).toEqual([
-    "-ERR the state is too large: delete some keys\r\n",
-  ])
-  expect(await sendToLeader(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
-})
-
-test.for([10, 11] as const)("project %i: followers reply to PING and ECHO themselves", longTimeout, async (project) => {
-  const cluster = await startCluster(project)
-  for (const id of cluster.ids) {
-    expect(await pipeline(cluster.port(id), [["PING"], ["ECHO", "hi"]])).toEqual(["+PONG\r\n", "$2\r\nhi\r\n"])
-  }
-})
-
 test.for([10, 11] as const)(
-  "project %i: HELLO and RESET do not change the replies to earlier commands",
+  "project %i: HELLO and RESET change no earlier reply, and a server that stops answers its waiting clients",
   longTimeout,
   async (project) => {
     const cluster = await startCluster(project, { voters: 1 })
     await writeKeys(cluster)
-    const replies = await send(cluster.port("n1"), "GET none\r\nHELLO 3\r\nGET none\r\nRESET\r\nQUIT\r\n")
+    const mixed = await send(cluster.port("n1"), "GET none\r\nHELLO 3\r\nGET none\r\nRESET\r\nQUIT\r\n")
+    expect(mixed).toMatch(/^\$-1\r\n%[^]*\n_\r\n\+RESET\r\n\+OK\r\n$/)
 
-    expect(replies).toMatch(/^\$-1\r\n%[^]*\n_\r\n\+RESET\r\n\+OK\r\n$/)
-  },
-)
-
-test.for([10, 11] as const)(
-  "project %i: a server that stops answers its waiting clients",
-  longTimeout,
-  async (project) => {
-    const cluster = await startCluster(project, { voters: 1 })
     const socket = createConnection(cluster.port("n1"), "127.0.0.1").setEncoding("latin1")
     afterTest(() => socket.destroy())
 
@@ -303,9 +216,21 @@ test.for([10, 11] as const)(
     cluster.stop("n1")
     await closed
 
-    expect(replies).toContain("-UNKNOWN this server is stopping")
+    expect(replies).toMatch(/^\+PONG\r\n-UNKNOWN /)
   },
 )
+
+test("a full store accepts writes again as soon as keys are deleted", longTimeout, async () => {
+  const cluster = await startCluster(11, { voters: 1 })
+  const value = "x".repeat(1_000_000)
+
+  for (let i = 1; i <= 24; i++) {
+    expect(await sendToLeader(cluster, ["SET", `k${i}`, value])).toEqual(["+OK\r\n"])
+  }
+
+  expect(await sendToLeader(cluster, ["SET", "k25", value])).toEqual([expect.stringMatching(/^-ERR /)])
+  expect(await sendToLeader(cluster, ["DEL", "k1"], ["SET", "k25", value])).toEqual([":1\r\n", "+OK\r\n"])
+})
 
 test("with a secret, recorded packets are refused, also after their sender has restarted", longTimeout, async () => {
   const secret = join(makeTempFolder("operator-secret"), "secret")

@@ -8,6 +8,7 @@ import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-c
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/loader/find-code.ts"
+import { createServer, ownCluster } from "./members.ts"
 
 const programs = new Map<number, Promise<readonly string[]>>()
 
@@ -29,16 +30,14 @@ export async function waitUntil(description: string, condition: () => boolean | 
   await pollUntil(description, async () => ((await condition()) ? true : null))
 }
 
-/** Starts new servers, which are killed after the test. Spare servers are in the cluster file, but are not started. */
-export async function startCluster(project: 10 | 11, { voters = 3, spare = 0 } = {}): Promise<LocalCluster> {
-  const ids = serverNames(voters + spare)
+/** Starts new servers, which are killed after the test. */
+export async function startCluster(project: 10 | 11, { voters = 3 } = {}): Promise<LocalCluster> {
+  const ids = serverNames(voters)
   const cluster = await LocalCluster.open(afterTest, await programOf(project), makeTempFolder("operator-data"), { ids })
 
-  const founders = serverNames(voters)
-  const flags = spare > 0 ? ["--new", "--voters", founders.join()] : ["--new"]
-  for (const id of founders) cluster.start(id, flags)
+  for (const id of ids) cluster.start(id, ["--new"])
 
-  await cluster.leader(founders)
+  await cluster.leader()
   return cluster
 }
 
@@ -124,6 +123,15 @@ export async function expectRefusal(cluster: LocalCluster, id: string, ...flags:
 
 export async function waitForLine(cluster: LocalCluster, id: string, text: string): Promise<string> {
   return await pollUntil(`${id} to print "${text}"`, () => cluster.linesOf(id).find((line) => line.includes(text)))
+}
+
+/** Waits until every server has warned that n3 and the others are in different clusters. */
+export async function waitForOtherCluster(cluster: LocalCluster): Promise<void> {
+  for (const id of cluster.ids) {
+    const { hear, lines } = createServer(id, ownCluster)
+    hear(id === "n3" ? "n1" : "n3", { founder: "another" })
+    await waitForLine(cluster, id, lines[0] ?? expect.fail())
+  }
 }
 
 /** Flips a bit in the last occurrence of `text` in a file. */

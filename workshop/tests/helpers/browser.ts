@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { extname } from "node:path"
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
-import { onTestFinished, test } from "vitest"
+import { expect, onTestFinished, test } from "vitest"
 import type { Files } from "../../lib/files.ts"
 import { browserPath } from "../../pages/shared/browser-path.ts"
 import { hangTimeoutMs } from "./clone.ts"
@@ -18,11 +18,18 @@ export const launchBrowser = (): Promise<Browser> =>
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 
-/** Returns the accessibility problems that axe finds in a page. */
-export async function accessibilityProblems(page: Page): Promise<unknown> {
-  await page.evaluate(axe)
+/**
+ * Returns the accessibility problems that axe finds in a page.
+ * @param rule  the only one of axe's rules to check. By default, it checks all
+ */
+export async function accessibilityProblems(page: Page, rule?: string): Promise<unknown> {
+  const hasAxe = await page.evaluate<boolean>("'axe' in window")
+  if (!hasAxe) await page.evaluate(axe)
+
+  // Describing each element that passes would take axe longer than the checks do.
+  const options = JSON.stringify({ resultTypes: ["violations"], runOnly: rule })
   return await page.evaluate(
-    "axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ' ' + nodes[0].html))",
+    `axe.run(${options}).then(({ violations }) => violations.map(({ id, nodes }) => id + " " + nodes[0].html))`,
   )
 }
 
@@ -45,6 +52,7 @@ export async function openFile(
   const page = await browser.newPage({ reducedMotion: "reduce", ...options })
   onTestFinished(() => page.close())
   page.setDefaultTimeout(hangTimeoutMs)
+  page.on("pageerror", (error) => expect.soft(error).toBeUndefined())
 
   await page.route("http://site.example/**", (route) => {
     const name = new URL(route.request().url()).pathname.slice(1)

@@ -7,7 +7,7 @@ import { cpSync } from "node:fs"
 import { join } from "node:path"
 import { createInterface } from "node:readline"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest"
 import { documents, rewrite } from "../../pages/book/pages.ts"
 import { repositoryUrl } from "../../pages/book/repository.ts"
 import { pictureSources } from "../../pages/book/scene-pictures.ts"
@@ -17,7 +17,7 @@ import { freePort } from "../../lib/ports.ts"
 import { root, stateFolder } from "../../lib/root.ts"
 import { expectOnlyBookServed } from "../pages/book/only-book-served.ts"
 import { addPrivateFiles } from "../teach/kit/leaks.ts"
-import { EditorPage } from "../editor/editor-page.ts"
+import { EditorPage, withhold } from "../editor/editor-page.ts"
 import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
 
@@ -117,13 +117,18 @@ test("every animation is in its page once", async () => {
   }
 })
 
-describe.for([phone, laptop])("at $width pixels", (viewport) => {
-  browserTest("a picture plays by keyboard without moving the text, and leads to the lab and back", async () => {
+browserTest.for([phone, laptop])(
+  "at $width pixels, a picture plays by keyboard without moving the text, and leads to the lab and back",
+  async (viewport) => {
     const page = await visit(introduction, { viewport })
     expect(await page.locator("#picture-2 button").count(), "what would give the answer away").toBe(0)
     await page.locator("summary").first().click()
 
+    // With reduced motion, an answer shows its end at once.
     const picture = page.locator("#answer-2")
+    await picture.locator(".counter", { hasNotText: "1 of" }).waitFor()
+    expect(await picture.locator(".counter").innerText()).toBe("4 of 4")
+
     await picture.getByRole("button", { name: "Start again" }).click()
     await picture.locator(".forward").focus()
     const place = await picture.boundingBox()
@@ -140,82 +145,74 @@ describe.for([phone, laptop])("at $width pixels", (viewport) => {
     expect(await page.evaluate("document.querySelector('#answer-2').getAnimations({ subtree: true }).length")).toBe(0)
     expect(await picture.textContent(), "what the page has not explained yet").not.toMatch(/term|commit|AppendEntries/)
 
+    await page.locator("#picture-1 .forward").click()
     await picture.getByRole("button", { name: "Start again" }).click()
     await picture.getByRole("link").click()
     await page.locator("#cluster .in-flight", { hasText: /n1 to n3.*x=3/ }).waitFor()
 
+    // The visit has kept the answer open, and each picture at its step.
     await page.getByRole("link", { name: "Back to the text" }).click()
-    await picture.waitFor()
-    await expect.poll(() => page.evaluate(outOfSightScript("#answer-2")), { timeout: hangTimeoutMs }).toEqual([])
-  })
-
-  browserTest("a visit to the lab keeps a picture's step, and an open answer", async () => {
-    const page = await visit(introduction, { viewport })
-    await page.locator("summary").first().click()
-    await page.locator("#answer-2").getByText("4 of 4").waitFor()
-    await page.locator("#answer-2 .backward").click()
-    await page.locator("#picture-1 .forward").click()
-
-    await page.locator("#picture-1 a").click()
-    await page.getByRole("link", { name: "Back to the text" }).click()
+    await picture.getByText("1 of 4").waitFor()
     await page.locator("#picture-1").getByText("2 of 3").waitFor()
-    await page.locator("#answer-2").getByText("3 of 4").waitFor()
-  })
+    await expect.poll(() => page.evaluate(outOfSightScript("#answer-2")), { timeout: hangTimeoutMs }).toEqual([])
 
-  browserTest(
-    "in the introduction's scene, Play leads to the next note, and a message can be delivered by hand",
-    async () => {
-      const page = await visit("lab/index.html#scene=tour&step=32", { viewport })
-      await page.getByText("step 32 of").waitFor()
-      await page.getByRole("button", { name: "Play", exact: true }).click()
-      await page.getByText("step 36 of").waitFor()
+    // Paper gets the still pictures.
+    await page.emulateMedia({ media: "print" })
+    expect(await page.locator("#picture-1 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n1 has x=1/)
+  },
+)
 
-      await page.goto(addressOf("lab/index.html#scene=tour&step=39"))
-      await page.getByText("step 39 of").waitFor()
-      expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5")
+browserTest(
+  "in the introduction's scene, Play leads to the next note, and a message is delivered by hand",
+  async () => {
+    const page = await visit("lab/index.html#scene=tour&step=32", { viewport: phone })
+    await page.getByText("step 32 of").waitFor()
+    await page.getByRole("button", { name: "Play", exact: true }).click()
+    await page.getByText("step 36 of").waitFor()
 
-      await page.getByRole("button", { name: "in flight" }).click()
-      await page.getByRole("button", { name: "Deliver: AppendEntries from n2 to n3" }).click()
-      await page.getByRole("heading", { name: "n3 refuses n2's message." }).waitFor()
-    },
-  )
+    await page.goto(addressOf("lab/index.html#scene=tour&step=39"))
+    await page.getByText("step 39 of").waitFor()
+    expect(await page.locator("[data-row=n1]").textContent()).toContain("x=5")
 
-  browserTest("an answer plays by itself", async () => {
-    const page = await visit("projects/07-leader-election/", { viewport, reducedMotion: "no-preference" })
-    const answer = page.locator("details:has(.player)")
-    await answer.locator("summary").click()
-    await answer.locator(".player").scrollIntoViewIfNeeded()
-    await answer.getByRole("img", { name: "but refuses" }).waitFor()
-  })
+    await page.getByRole("button", { name: "in flight" }).click()
+    await page.getByRole("button", { name: "Deliver: AppendEntries from n2 to n3" }).click()
+    await page.getByRole("heading", { name: "n3 refuses n2's message." }).waitFor()
+  },
+)
 
-  browserTest(
-    "the game has the book's header and colours, uses the student's Raft, and leads to a project",
-    async () => {
-      const page = await visit("lab/play.html#late-post", { viewport, colorScheme: "dark" })
-      const look = async () => ({
+browserTest("the game has the book's header and colours, uses the student's Raft, and leads to a project", async () => {
+  const page = await visit("lab/play.html#late-post", { viewport: laptop, colorScheme: "dark" })
+
+  async function looks() {
+    const found = []
+    for (const viewport of [phone, laptop]) {
+      await page.setViewportSize(viewport)
+      found.push({
         background: await page.evaluate("getComputedStyle(document.body).backgroundColor"),
         nameX: (await page.getByRole("link", { name: "Raft Workshop" }).boundingBox())?.x,
         links: await page.locator("#site-links a, .VPNavBarMenu a:not([href^=http])").allTextContents(),
       })
-      const inGame = await look()
-      expect(inGame.links).toContain("Editor")
+    }
+    return found
+  }
 
-      await page.goto(addressOf(`lab/play.html#late-post/${findLevel("late-post")?.solution ?? ""}`))
-      await page.locator("#reveal").click()
-      await page.locator("#yours").click()
-      await page.locator(".verdict.good").waitFor()
-      expect(await page.locator("#controls").innerText()).not.toContain("New here?")
+  const inGame = await looks()
+  expect(inGame[0]?.links).toContain("Editor")
 
-      await page.getByRole("link", { name: "Now build it" }).click()
-      await page.waitForURL(addressOf("projects/04-the-log/"))
-      expect(await look()).toEqual(inGame)
-    },
-  )
+  await page.goto(addressOf(`lab/play.html#late-post/${findLevel("late-post")?.solution ?? ""}`))
+  await page.locator("#reveal").click()
+  await page.locator("#yours").click()
+  await page.locator(".verdict.good").waitFor()
+  expect(await page.locator("#controls").getByRole("link", { name: "the introduction" }).count()).toBe(0)
+
+  await page.getByRole("link", { name: "Now build it" }).click()
+  await page.waitForURL(addressOf("projects/04-the-log/"))
+  await expect.poll(looks, { timeout: hangTimeoutMs }).toEqual(inGame)
 })
 
 browserTest("the terminal and the game tell somebody who has started nothing where to begin", async () => {
   const terminal = new Terminal(newcomer.start("book", "--no-open", "--port", String(await freePort())))
-  const beginning = await terminal.waitFor(/Begin with the introduction: (http:\S+\.html)/)
+  const beginning = await terminal.waitFor(/(http:\S+introduction\.html)/)
   const page = await browser.newPage({ reducedMotion: "reduce" })
   onTestFinished(() => page.close())
   page.setDefaultTimeout(hangTimeoutMs)
@@ -230,24 +227,25 @@ browserTest("the terminal and the game tell somebody who has started nothing whe
   await page.getByRole("heading", { name: "Raft in twenty minutes" }).waitFor()
 })
 
-browserTest("with reduced motion, an answer shows its end at once; paper gets the still pictures", async () => {
-  const page = await visit(introduction, { viewport: laptop })
-  await page.locator("summary").first().click()
-  await page.locator("#answer-2 .counter", { hasNotText: "1 of" }).waitFor()
-  expect(await page.locator("#answer-2 .counter").innerText()).toBe("4 of 4")
+/** A script for a page. It finds out by how much the widest block of code is too wide for its column. */
+const overflowScript =
+  "Math.max(...[...document.querySelectorAll('pre')].map((pre) => pre.scrollWidth - pre.clientWidth))"
 
-  await page.emulateMedia({ media: "print" })
-  expect(await page.locator("#picture-1 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n1 has x=1/)
+browserTest("in project 7's lesson, the code fits its column, and an answer plays by itself", async () => {
+  const page = await visit("projects/07-leader-election/", { viewport: laptop, reducedMotion: "no-preference" })
+  expect(await page.evaluate(overflowScript)).toBe(0)
+
+  await page.setViewportSize(phone)
+  const answer = page.locator("details:has(.player)")
+  await answer.locator("summary").click()
+  await answer.locator(".player").scrollIntoViewIfNeeded()
+  await answer.getByRole("img", { name: "but refuses" }).waitFor()
 })
 
-browserTest.for(["04-the-log", "07-leader-election"])("on a laptop, the code of %s fits its column", async (name) => {
-  const page = await visit(`projects/${name}/`, { viewport: laptop })
-  const overflows = "[...document.querySelectorAll('pre')].map((pre) => pre.scrollWidth - pre.clientWidth)"
-  expect(new Set(await page.evaluate<number[]>(overflows))).toEqual(new Set([0]))
-})
-
-browserTest("a spec ends with a folded index, which leads to each rule", async () => {
+browserTest("in project 4's lesson, the code fits its column, and a folded index leads to each rule", async () => {
   const page = await visit("projects/04-the-log/", { viewport: laptop })
+  expect(await page.evaluate(overflowScript)).toBe(0)
+
   const link = page.getByRole("link", { name: "Only a conflict removes entries" })
   expect(await link.isVisible()).toBe(false)
 
@@ -258,8 +256,9 @@ browserTest("a spec ends with a folded index, which leads to each rule", async (
   expect(await page.locator("#rule-11").innerText()).toMatch(/^Only a conflict.*rule 11$/s)
 })
 
-browserTest("the search puts pages for students first, and still finds those for maintainers", async () => {
-  const page = await visit(introduction, { viewport: laptop })
+browserTest("the front page has its game, and a search that puts pages for students first", async () => {
+  const page = await visit("", { viewport: laptop })
+  await page.frameLocator("iframe").locator("#controls .next").waitFor()
   await page.getByRole("button", { name: "Search" }).click()
 
   const firstResults = async (query: string): Promise<string> => {
@@ -274,25 +273,23 @@ browserTest("the search puts pages for students first, and still finds those for
   }
 
   expect(await firstResults("lab")).not.toMatch(/CHANGELOG|adr|contributing/i)
-  expect(await firstResults("figure 8")).toContain("projects/06-consensus")
-  expect(await firstResults("figure 8")).not.toMatch(/CHANGELOG|adr|contributing/i)
   expect(await firstResults("house rules")).toContain("CONTRIBUTING")
-})
 
-browserTest("the front page has its game", async () => {
-  const page = await visit("", { viewport: laptop })
-  await page.frameLocator("iframe").locator("#controls .next").waitFor()
+  const forFigure = await firstResults("figure 8")
+  expect(forFigure).toContain("projects/06-consensus")
+  expect(forFigure).not.toMatch(/CHANGELOG|adr|contributing/i)
 })
 
 browserTest("the editor runs its own copy of a project, and says that it leaves the clone's files alone", async () => {
   const before = clone.read("projects/04-the-log/index.ts")
   const page = await visit("projects/04-the-log/", { viewport: laptop })
+  await withhold(page, "types-worker.js")
   await page.getByRole("link", { name: "Write this project in your browser" }).click()
   await page.getByText("It does not read or change your work in the clone.").waitFor()
 
   // The clone has a solution to this project.
   const editor = new EditorPage(page)
-  expect(await editor.verdict()).toContain("is not written yet")
+  expect(await editor.verdict()).toMatch(/^0 of \d+/)
 
   await editor.write("// typed in the browser")
   await editor.verdict()

@@ -1,20 +1,33 @@
 /** Tests what it is like to type in the editor: what stays in place, what the keys do, and how much room there is. */
 import { expect } from "vitest"
-import { logStage } from "../../course/stages.ts"
-import { EditorPage } from "../editor/editor-page.ts"
-import { solved } from "../editor/student-work.ts"
+import { EditorPage, withhold } from "../editor/editor-page.ts"
+import { finishedLog, withLine } from "../editor/student-work.ts"
 import { siteWithVisitors } from "../editor/visitors.ts"
-import { browserTest } from "../helpers/browser.ts"
+import { accessibilityProblems, browserTest, laptop, phone } from "../helpers/browser.ts"
 
 const { site, newVisitor } = await siteWithVisitors()
-const solution = solved(logStage)["projects/04-the-log/index.ts"] ?? ""
 
-const openProject = async (n: number) => await EditorPage.open(await newVisitor(), `${site}editor/#${n}`)
+/** Does to the results what Chrome's translator does. */
+const translateScript = `for (const element of document.querySelectorAll("#results *:not(code)")) {
+  for (const node of [...element.childNodes].filter((child) => child instanceof Text)) {
+    node.replaceWith(Object.assign(document.createElement("font"), { textContent: node.data }))
+  }
+}`
 
-browserTest("the verdict and a hint stay in place while a line is half typed, and Enter ends the line", async () => {
-  const editor = await openProject(4)
-  const { page } = editor
+browserTest("a student types a line, looks up types, and reads the console of a translated page", async () => {
+  const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)
   await editor.waitUntilLoaded()
+
+  // Loading TypeScript and the lessons takes seconds, so these steps share one editor.
+  await typeFirstLine(editor)
+  await readTranslatedConsole(editor)
+  await useKeyboardOnly(editor)
+  await lookUpTypes(editor)
+})
+
+/** The verdict and a hint stay in place while a line is half typed, and Enter ends the line. */
+async function typeFirstLine(editor: EditorPage): Promise<void> {
+  const { page } = editor
   await editor.press(/^Go to index/)
   await editor.press(/^Show hint 1/)
 
@@ -25,36 +38,80 @@ browserTest("the verdict and a hint stay in place while a line is half typed, an
   await page.keyboard.press("Shift+End")
   const pieces = [
     ["return lo", "Cannot find name 'lo'"],
-    ["g.", "a syntax error"],
+    ["g.", "Expected identifier"],
     ["entr", "'entr' does not exist"],
   ] as const
 
   for (const [piece, error] of pieces) {
     await page.keyboard.insertText(piece)
-    await page.locator("#status", { hasText: error }).getByText("Out of date").waitFor()
+    await page.locator("#status", { hasText: error }).locator(".out-of-date").waitFor()
     expect(await results()).toEqual(before)
   }
 
   // Ctrl-S works with the focus in the lesson too.
   await editor.frame("The lesson").getByRole("heading").first().click()
   await page.keyboard.press("ControlOrMeta+s")
-  expect(await editor.verdict()).toMatch(/The last entry[^]*undefined/)
+  expect(await editor.verdict()).toMatch(/4a\.1[^]*undefined/)
 
   await page.locator(".cm-content").focus()
   await page.keyboard.type("ies.length")
-  expect(await editor.verdict()).toMatch(/The last entry[^]*lastTerm is not written/)
+  expect(await editor.verdict()).toMatch(/4a\.1[^]*lastTerm/)
 
   await page.keyboard.press("Enter")
   expect((await page.locator(".cm-activeLine").innerText()).trim()).toBe("")
 
   await page.locator("#tests").press("ControlOrMeta+z")
   await editor.waitForCursorIn("return log.entr")
-})
+}
 
-browserTest("types are at hand: a name's fields, its definition, parameters and completions", async () => {
-  const editor = await openProject(5)
+/** The console has what passing code prints, and a translated page stays up to date. */
+async function readTranslatedConsole(editor: EditorPage): Promise<void> {
+  await editor.verdict()
+  await editor.page.evaluate(translateScript)
+
+  await editor.write(`console.log("loaded")\n${withLine("console.table(log.base)")}`)
+  expect(await editor.isDone()).toBe(true)
+  expect(await editor.page.locator("#tests .progress").innerText()).not.toMatch(/^0 of/)
+
+  await editor.press(/^Console [\d,]+/)
+  expect(await editor.page.locator("#console").innerText()).toMatch(/^Test 4a\.1[^]*{ index: 0, term: 0 }/)
+  expect(await editor.page.locator("#console").textContent()).toContain("loaded")
+  await editor.press("Tests")
+}
+
+/** The page is accessible on a phone in the dark theme, and on a laptop in the light one. */
+async function useKeyboardOnly(editor: EditorPage): Promise<void> {
   const { page } = editor
-  await editor.waitUntilLoaded()
+
+  for (const [viewport, colorScheme] of [
+    [phone, "dark"],
+    [laptop, "light"],
+  ] as const) {
+    await editor.write(withLine("return log.entries.length"))
+    await page.setViewportSize(viewport)
+    await page.emulateMedia({ colorScheme })
+    if (viewport === phone) await page.getByRole("button", { name: "Code", exact: true }).press("Enter")
+
+    await editor.verdict()
+    expect(await accessibilityProblems(page)).toEqual([])
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(viewport.width)
+
+    // The button puts the cursor in the code, where TypeScript offers the fields of a log.
+    await page.locator(".go-to-line").press("Enter")
+    await page.keyboard.press("ControlOrMeta+End")
+    await page.keyboard.type("\nemptyLog.")
+    await page.getByRole("option", { name: "entries" }).waitFor()
+
+    for (const key of ["Shift+ArrowLeft", "Escape", "Tab", "Tab"]) await page.keyboard.press(key)
+    expect(await page.evaluate("document.activeElement.textContent")).toBe("Tests")
+  }
+}
+
+/** Types are at hand: a name's fields, its definition, parameters and completions. */
+async function lookUpTypes(editor: EditorPage): Promise<void> {
+  const { page } = editor
+  await editor.write(finishedLog)
+  await page.getByRole("combobox", { name: "Project" }).selectOption("5")
 
   const name = page.locator(".cm-line", { hasText: "function lead" }).getByText("RaftNode").first()
   await name.click()
@@ -90,10 +147,12 @@ browserTest("types are at hand: a name's fields, its definition, parameters and 
   const lesson = await page.frameLocator('iframe[name="projects/04-the-log/"]').locator("main").innerText()
   expect(lesson).toContain("Run it now.")
   expect(lesson).not.toMatch(/npx |npm |terminal/)
-})
+}
 
 browserTest("the code has room, and the panes can be resized and folded, and stay so", async () => {
-  const editor = await openProject(4)
+  const visitor = await newVisitor()
+  await withhold(visitor, "worker.js")
+  const editor = await EditorPage.open(visitor, `${site}editor/#4`)
   const { page } = editor
   const codeBox = async () => (await page.locator(".cm-scroller").boundingBox()) ?? expect.fail("the code is hidden")
 
@@ -122,25 +181,4 @@ browserTest("the code has room, and the panes can be resized and folded, and sta
     "[...document.querySelector('.cm-line span').getClientRects()].map(({ left }) => left).filter((left) => left < 600)",
   )
   expect(second).toBeGreaterThan(first)
-})
-
-/** Does to the results what Chrome's translator does. */
-const translateScript = `for (const element of document.querySelectorAll("#results *:not(code)")) {
-  for (const node of [...element.childNodes].filter((child) => child instanceof Text)) {
-    node.replaceWith(Object.assign(document.createElement("font"), { textContent: node.data }))
-  }
-}`
-
-browserTest("the console has what passing code prints, and a translated page stays up to date", async () => {
-  const editor = await openProject(4)
-  await editor.verdict()
-  await editor.page.evaluate(translateScript)
-
-  const printing = solution.replace(/^export function lastIndex.*\n/m, "$&console.table(base)\n")
-  await editor.write(`console.log("loaded")\n${printing}`)
-  expect(await editor.verdict()).toMatch(/^All required tests pass/)
-
-  await editor.press(/^Console [\d,]+/)
-  expect(await editor.page.locator("#console").innerText()).toMatch(/^Test 4a\.1[^]*{ index: 0, term: 0 }/)
-  expect(await editor.page.locator("#console").textContent()).toContain("loaded")
 })

@@ -1,6 +1,8 @@
 /** Tests that the built website tells a visitor what it is, and leads them to the editor. */
-import type { Page, ViewportSize } from "playwright-core"
+import type { BrowserContext, Page } from "playwright-core"
 import { expect, test } from "vitest"
+import { EditorPage, withhold } from "../editor/editor-page.ts"
+import { finishedLog, logFile } from "../editor/student-work.ts"
 import { siteWithVisitors } from "../editor/visitors.ts"
 import { browserTest, laptop, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs } from "../helpers/clone.ts"
@@ -9,8 +11,8 @@ const smallPhone = { width: 360, height: 640 }
 const introduction = "docs/learn/introduction.html"
 const { site, newVisitor } = await siteWithVisitors()
 
-async function visit(path: string, viewport: ViewportSize = laptop): Promise<Page> {
-  const page = await (await newVisitor({ viewport })).newPage()
+async function visit(visitor: BrowserContext, path: string): Promise<Page> {
+  const page = await visitor.newPage()
 
   await page.goto(site + path)
   await page.waitForFunction("Boolean(document.querySelector('#site') ?? document.querySelector('#app')?.__vue_app__)")
@@ -18,16 +20,19 @@ async function visit(path: string, viewport: ViewportSize = laptop): Promise<Pag
   return page
 }
 
-browserTest.for([smallPhone, phone, laptop])(
-  "at $width pixels, the first screen offers a course and the editor",
-  async (viewport) => {
-    const page = await visit("", viewport)
+browserTest("on every screen, the front page begins with a course and the editor", async () => {
+  const page = await visit(await newVisitor({ viewport: smallPhone }), "")
+
+  for (const viewport of [smallPhone, phone, laptop]) {
+    await page.setViewportSize(viewport)
 
     expect(await page.locator("#lead").innerText()).toMatch(/free course you implement Raft.*introduction/)
     expect(await page.locator(".editor-link a:visible").innerText()).toBe("Write Raft in your browser")
-    expect(await page.evaluate(outOfSightScript("#lead, .editor-link"))).toEqual([])
-  },
-)
+    await expect
+      .poll(() => page.evaluate(outOfSightScript("#lead, .editor-link")), { timeout: hangTimeoutMs })
+      .toEqual([])
+  }
+})
 
 async function mainTextOf(path: string): Promise<string> {
   const html = await (await fetch(site + path)).text()
@@ -45,22 +50,38 @@ test("the introduction's last section offers the editor before the terminal", as
 
 const pagesWithNavigation = [
   "index.html",
-  introduction,
+  "projects/04-the-log/",
   "lab/index.html#scene=what-is-proved",
   "lab/play.html",
   "lab/traffic-light.html",
 ]
 
-browserTest.for(pagesWithNavigation)("the navigation of %s fits, and leads to the editor", async (path) => {
-  const page = await visit(path)
+browserTest("each kind of page has a navigation that fits, and loads nothing of the editor until a click", async () => {
+  // This visitor has used the editor before.
+  const visitor = await newVisitor()
+  await withhold(visitor, "worker.js")
+  await EditorPage.open(visitor, `${site}editor/editor.css`, { [logFile]: finishedLog })
 
-  for (const width of [768, 960, 1200, laptop.width]) {
-    await page.setViewportSize({ ...laptop, width })
-    await expect
-      .poll(() => page.evaluate(outOfSightScript("header :is(a, button)")), { timeout: hangTimeoutMs })
-      .toEqual([])
+  let requested: string[] = []
+  visitor.on("request", (request) => requested.push(request.url()))
+
+  for (const path of pagesWithNavigation) {
+    requested = []
+    const page = await visit(visitor, path)
+
+    for (const width of [768, 960, 1200, laptop.width]) {
+      await page.setViewportSize({ ...laptop, width })
+      await expect
+        .poll(() => page.evaluate(outOfSightScript("header :is(a, button)")), { timeout: hangTimeoutMs, message: path })
+        .toEqual([])
+    }
+    expect(
+      requested.filter((url) => url.includes("/editor/")),
+      path,
+    ).toEqual([])
+
+    await page.getByRole("link", { name: "Editor", exact: true }).click()
+    await page.locator("#editor").waitFor()
+    await page.close()
   }
-
-  await page.getByRole("link", { name: "Editor", exact: true }).click()
-  await page.locator("#editor").waitFor()
 })

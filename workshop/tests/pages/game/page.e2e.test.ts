@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest"
 import type { Files } from "../../../lib/files.ts"
 import { lessons } from "../../../pages/game/guide.ts"
 import { findLevel, levels } from "../../../pages/game/levels/index.ts"
-import { formatMove, parseMoves, serversIn } from "../../../pages/game/moves.ts"
+import { formatMove, formatMoves, moveTypeOf, parseMoves, serversIn, type Move } from "../../../pages/game/moves.ts"
 import { gameFiles } from "../../../pages/game/backend.ts"
 import { staticLabFiles } from "../../../pages/lab/lab-files.ts"
 import {
@@ -55,6 +55,16 @@ async function tapMoves(page: Page, moves: string): Promise<void> {
   }
 }
 
+/** Plays a level's solution. Its first moves come from the address, as long as they are of types that were tapped. */
+async function win(page: Page, level: string, moves: readonly Move[], tapped: Set<string>): Promise<void> {
+  const firstToTap = moves.findIndex((move, i) => !tapped.has(moveTypeOf(move)) || i === moves.length - 1)
+  for (const move of moves) tapped.add(moveTypeOf(move))
+
+  const opening = moves.slice(0, firstToTap)
+  await page.goto(`http://site.example/lab/play.html#${level}/${formatMoves(opening)}`)
+  await tapMoves(page, formatMoves(moves.slice(firstToTap)))
+}
+
 const isTooWide = (page: Page): Promise<unknown> => page.evaluate("document.documentElement.scrollWidth > innerWidth")
 
 browserTest("a newcomer can tap through the guided round and all levels to the ending", async () => {
@@ -62,7 +72,8 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
   await tapMoves(page, lessons.map(({ move }) => move).join(";"))
   await page.getByRole("link", { name: "Break it" }).tap()
 
-  for (const [i, { title, solution, claims, rule, victory }] of levels.entries()) {
+  const tapped = new Set<string>()
+  for (const [i, { id, title, solution, claims, rule, victory }] of levels.entries()) {
     await page.getByRole("heading", { name: `Level ${i + 1} of ${levels.length} ${title}` }).waitFor()
     if (solution === null) {
       const rightClaim = claims?.find(({ isRight }) => isRight)
@@ -70,14 +81,14 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
       await page.getByRole("button", { name: rightClaim?.reason ?? "" }).tap()
       await waitForText(page, victory)
     } else {
-      await tapMoves(page, solution)
+      await win(page, id, parseMoves(solution), tapped)
       await waitForText(page, victory)
       expect(await page.locator("#board .violated").count()).toBeGreaterThan(0)
       expect(await page.evaluate(outOfSightScript("#board .row, #narration p"))).toEqual([])
 
       await page.locator("#real").tap()
-      await waitForText(page, "Real Raft holds.")
-      await waitForText(page, `The rule: ${rule.name}`)
+      await page.locator(".verdict.good").waitFor()
+      await waitForText(page, rule.name)
 
       expect(await page.locator("#board .violated").count()).toBe(0)
     }
@@ -243,8 +254,17 @@ browserTest(
   },
 )
 
-browserTest.for(["light", "dark"] as const)("the screens are accessible in %s", async (colorScheme) => {
-  const page = await open("#levels", { colorScheme })
+browserTest("the screens are accessible in both themes", async () => {
+  const page = await open("#levels")
+
+  async function expectAccessible(): Promise<void> {
+    await page.emulateMedia({ colorScheme: "light" })
+    expect(await accessibilityProblems(page)).toEqual([])
+
+    await page.emulateMedia({ colorScheme: "dark" })
+    expect(await accessibilityProblems(page, "color-contrast")).toEqual([])
+  }
+
   const screens = [
     ["levels", "Late messages"],
     ["guide/4", "n2 refuses"],
@@ -255,13 +275,12 @@ browserTest.for(["light", "dark"] as const)("the screens are accessible in %s", 
   for (const [hash, text] of screens) {
     await page.goto(`http://site.example/lab/play.html#${hash}`)
     await waitForText(page, text)
-    expect(await accessibilityProblems(page)).toEqual([])
+    await expectAccessible()
   }
 
   await page.locator("#reveal").tap()
   await waitForText(page, "Their solution")
-
-  expect(await accessibilityProblems(page)).toEqual([])
+  await expectAccessible()
 })
 
 browserTest.for([phone, laptop])(

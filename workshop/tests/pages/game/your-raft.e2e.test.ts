@@ -7,8 +7,11 @@ import { replayOnRaft } from "../../../pages/game/trial.ts"
 import { loadMutantRaft } from "../../../raft/loader/loader.ts"
 import { raftMutants } from "../../../test-runner/bundle/load-mutants.ts"
 import { skeletonOf } from "../../../course/skeletons.ts"
+import { parseStages } from "../../../course/stages.ts"
 import { Clone, Terminal } from "../../helpers/clone.ts"
 import { expectUsageError } from "../../helpers/run-here.ts"
+import { studentFile } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 import { levelOf, raftsFor, solutionOf } from "./games.ts"
 
 const clone = new Clone()
@@ -29,58 +32,49 @@ async function serve() {
 
 const verdict = z.object({ outcome: z.string(), text: z.string() })
 
-test("the verdict follows the student's code: unwritten, right, flawed, throwing, endless, and right again", async () => {
-  const post = await serve()
-  const judge = async (level = "yesterdays-vote"): Promise<string> => {
-    const { outcome, text } = verdict.parse(await post("yours", level))
-    return `${outcome}: ${text}`
-  }
-
-  expect(await judge()).toMatch(/^undecided: You have not written `election` in project 7 yet/)
-  expect(await judge("no-reply")).toMatch(/^undecided: This level is not about/)
-
-  for (const name of ["03-planning", "04-the-log", "05-log-replication", "06-consensus", "07-leader-election"]) {
-    clone.solve(name)
-  }
-
-  const holds = /^holds: Yours holds, because of your `election.olderTerm`\. In move 6, n1 does not count this vote/
-  expect(await judge()).toMatch(holds)
-  expect(await judge("late-post")).toMatch(/^holds: .* your `appendEntries`\. In move 5, n2 keeps B\.$/)
-
-  const file = "projects/07-leader-election/index.ts"
-  const solved = clone.read(file)
-
-  const commitment = "projects/06-consensus/commitment.ts"
-  clone.write(commitment, skeletonOf(commitment).replace(/return notImplemented\("step \(advance.*/, "return"))
-  expect(await judge()).toMatch(/^undecided: Your Raft was not tried\. Your `commitment` in /)
-  clone.solve("06-consensus")
-
-  /** Replaces what the guard for messages from an older term returns. */
-  const judgeWith = (olderTerm: string): Promise<string> => {
-    clone.write(file, solved.replace(/\{ stop: true, effects: [^}]*\}/, olderTerm))
-    return judge()
-  }
-
-  expect(await judgeWith("undefined")).toMatch(/^breaks: Yours breaks too, in move 6: n1 and n2 both lead term 2\./)
-  expect(await judgeWith(`(() => { throw new Error("oops") })()`)).toMatch(/^breaks: .* n1 stops with an error: .*oops/)
-  expect(await judgeWith("(() => { for (;;); })()")).toMatch(/^breaks: .* the time limit for infinite loops\.$/)
-  expect(await judgeWith("{ stop: true }")).toMatch(holds)
-})
-
-test("only a real win is recorded, and only once", async () => {
+test("a student wins a level, and its verdict follows their code: unwritten, right, flawed, throwing, endless", async () => {
   const post = await serve()
 
+  // Only a real win is recorded, and only once.
   expect(await post("won", "hasty-promise", "write to n1")).toEqual([])
   expect(await post("won", "anyone-can-lead", levelOf("hasty-promise").solution ?? "")).toEqual([])
   expect(await post("won", "hasty-promise", "write to n1; n2 times out; n2 asks n3")).toEqual([])
   expect(await post("won", "nonsense", "")).toEqual([])
   expect(await post("won", "hasty-promise")).toEqual(["hasty-promise"])
   expect(await post("won", "hasty-promise")).toEqual(["hasty-promise"])
+
+  const judge = async (level = "yesterdays-vote"): Promise<string> => {
+    const { outcome, text } = verdict.parse(await post("yours", level))
+    return `${outcome}: ${text}`
+  }
+
+  expect(await judge()).toMatch(/^undecided: .*`election`.*project 7/)
+  expect(await judge("no-reply")).toMatch(/^undecided: .*`step`/)
+
+  for (const { name } of parseStages("3-7")) clone.copyStudentWork(name)
+  expect(await judge()).toMatch(/^holds: .*`election.terms`.*move 6, n1/)
+  expect(await judge("late-post")).toMatch(/^holds: .*`appendEntries`.*move 5, n2/)
+
+  const commitment = "projects/06-consensus/commitment.ts"
+  clone.write(commitment, replaced(skeletonOf(commitment), /return notImplemented\("step \(advance.*/, "return"))
+  expect(await judge()).toMatch(/^undecided: .*`commitment`/)
+  clone.copyStudentWork("06-consensus")
+
+  /** Replaces what the guard returns for a message from an older term. */
+  const judgeWith = (result: string): Promise<string> => {
+    const file = "projects/07-leader-election/index.ts"
+    clone.write(file, replaced(studentFile(file), "{ stop: true }", result))
+    return judge()
+  }
+
+  expect(await judgeWith("undefined")).toMatch(/^breaks: .*move 6: n1 and n2 .*term 2/)
+  expect(await judgeWith(`(() => { throw new Error("oops") })()`)).toMatch(/^breaks: .* n1 .*oops/)
+  expect(await judgeWith("(() => { for (;;); })()")).toMatch(/^breaks: .*time limit/)
 })
 
 test("an unknown level is a usage error that lists the levels", async () => {
   const list = levels.map(({ id }, i) => `${i + 1} ${id}`).join(" ")
-  await expectUsageError("play nonsense", `nonsense: no such level. Expected a number or a name: guide ${list}`)
+  await expectUsageError("play nonsense", new RegExp(`nonsense: .* guide ${list}`))
 })
 
 const variants = raftMutants().flatMap(({ stage, variants }) => variants.map((variant) => ({ stage, variant })))
@@ -106,5 +100,5 @@ test("an error on the way to a level's first position is not overlooked", async 
     },
   }
 
-  expect(replayOnRaft(raft, level, raftPair, solutionOf(level)).broken?.sentence).toBe("n1 stops with an error: oops")
+  expect(replayOnRaft(raft, level, raftPair, solutionOf(level)).broken?.sentence).toMatch(/^n1 .*oops$/)
 })

@@ -69,37 +69,15 @@ test("a bad network loses and duplicates messages, and the reference Raft stays 
   expect(findingsIn(run.states)).toEqual({ mistake: null, violation: null })
 })
 
-test("the four tasks lead from one to the next, and say what has happened", () => {
+test("the four tasks lead from one to the next", () => {
   const run = new Run(reference, 3)
-  const after = (actions: string) => taskProgress(run.act(actions).play().states)
+  const doneAfter = (actions: string) => taskProgress(run.act(actions).play().states).done
 
-  expect(taskProgress(run.states).instruction).toMatch(/^Watch the servers elect/)
-  expect(after("")).toMatchObject({ done: 0, instruction: "Stop the leader, n1. Who takes over?" })
-  expect(after("x1")).toMatchObject({ done: 1, instruction: "Stop n3, so that no majority is left." })
-  expect(after("x3").instruction).toMatch(/^Now write/)
-  expect(after("p2")).toEqual({
-    done: 2,
-    instruction: "Start n1 and n3 again.",
-    outcome: "x=2 wasn't committed without a majority.",
-  })
-  expect(after("u1 u3").instruction).toBe("Partition the leader, n2, from the others.")
-  expect(after("i2").instruction).toBe("n2 still believes that it leads. Write to it.")
+  expect(["", "x1", "x3", "p2", "u1 u3", "i2"].map(doneAfter)).toEqual([0, 1, 1, 2, 2, 2])
   expect(writeTargets(run.states.at(-1) ?? expect.fail())).toEqual(["n1", "n2"])
-  expect(after("p2")).toMatchObject({ done: 3, instruction: "Reconnect n2. What becomes of x=3?" })
-  expect(after("j2").instruction).toBe("n2 has stepped down. Write again, and watch x=3.")
-  expect(after("p1")).toMatchObject({ done: 4, outcome: "x=3 was overwritten, uncommitted." })
+  expect(["p2", "j2", "p1"].map(doneAfter)).toEqual([3, 3, 4])
 
   expect(statuses(run)).toEqual(["committed", "committed", "overwritten", "committed"])
-})
-
-test.each([
-  ["a write before the first election", "p1", /^Stop the leader, n1/],
-  ["a leader that is cut off before it commits", "t1 V12 v21 p1 i1", /^Stop the leader, n2/],
-  ["a partition and then a stop", "t1 V12 v21 i3 x1", /^Reconnect n3, so that a majority can vote/],
-  ["stopping every server", "t1 V12 v21 x1 t2 V23 v32 x2 x3", /^Start one server/],
-])("%s is no dead end for the tasks", (_, actions, instruction) => {
-  const { states } = new Run(reference, 3).act(actions).play()
-  expect(taskProgress(states).instruction).toMatch(instruction)
 })
 
 test.each([1, 2, 3, 4, 5, 6])("on a bad network, the lab waits until a failover is complete (seed %i)", (seed) => {

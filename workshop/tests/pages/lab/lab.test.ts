@@ -2,8 +2,11 @@
  * Tests the lab without a browser: replaying scenes, outages and links. Actions such as `t1` (n1 times out)
  * and `V12` (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/notation.ts`.
  */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
+import { root } from "../../../lib/root.ts"
 import { findBug, changedRafts, findChangedRaft } from "../../../raft/loader/changed-rafts.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { loadFullRaft, loadMutantRaft, loadRaft, loadTesting } from "../../../raft/loader/loader.ts"
@@ -153,11 +156,13 @@ test("random play on the reference project 11 answers reads, and raises no alarm
 })
 
 test("a scene without reads does not need chapter 5 of project 11", async () => {
-  const edit = { find: "const { waiting, round, leaseUntil } = reading", replace: 'throw new Error("not written")' }
-  const unwritten = await loadFullRaft({
-    ...referenceSource,
-    edits: { "solutions/11-the-rest-of-raft/reads.ts": [edit] },
-  })
+  const path = "solutions/11-the-rest-of-raft/reads.ts"
+  const stubs = `const fail = () => { throw new Error("not written") }
+    export const reads = () => ({ name: "reads", triggers: { fail } })
+    export const leaseFor = fail`
+
+  const edit = { find: readFileSync(join(root, path), "utf8"), replace: stubs }
+  const unwritten = await loadFullRaft({ ...referenceSource, edits: { [path]: [edit] } })
   const stepRecords = new SceneReplayer(testing, unwritten).play(3, parseActions(`${elected} h1 k1 g1`))
 
   expect(stepRecords.findIndex(({ broken }) => broken)).toBe(stepRecords.length - 1)

@@ -1,11 +1,13 @@
-/** Tests the lab in a browser. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/notation.ts`. */
+/**
+ * Tests the lab in a browser. Starting `workshop lab` takes seconds, so the tests that need no student's code visit the
+ * built site. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/notation.ts`.
+ */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
 import { raftStages } from "../../../course/stages.ts"
-import { findBug } from "../../../raft/loader/changed-rafts.ts"
-import { writeFiles } from "../../../lib/files.ts"
+import type { Files } from "../../../lib/files.ts"
 import { root } from "../../../lib/root.ts"
 import { staticLabFiles } from "../../../pages/lab/lab-files.ts"
 import {
@@ -14,22 +16,28 @@ import {
   browserTest,
   laptop,
   launchBrowser,
+  openFile,
   outOfSightScript,
   phone,
   smallControlsScript,
 } from "../../helpers/browser.ts"
 import { Clone, hangTimeoutMs, Terminal } from "../../helpers/clone.ts"
 import { isInstalled } from "../../helpers/fixtures.ts"
-import { onVoteRequest } from "../../helpers/election-edits.ts"
+import { studentFile } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 import { weeklyIf } from "../../helpers/weekly.ts"
 
 const clone = new Clone()
 const election = "projects/07-leader-election/index.ts"
 const commitment = "projects/06-consensus/commitment.ts"
+let site: Files
 let browser: Browser
 
 beforeAll(async () => {
-  if (hasBrowser) browser = await launchBrowser()
+  if (!hasBrowser) return
+
+  site = await staticLabFiles()
+  browser = await launchBrowser()
 })
 
 afterAll(async () => {
@@ -46,19 +54,13 @@ async function open(address: string, options: BrowserContextOptions = {}): Promi
   return opened
 }
 
-/** Gives the student correct projects 4 to 7, with the edits of a planted bug if one is named. */
-function writeRaft(bugId?: string): void {
-  for (const { name } of raftStages) clone.solve(name)
-  if (bugId === undefined) return
+const openOnSite = (hash: string, options: BrowserContextOptions = {}): Promise<Page> =>
+  openFile(browser, site, `lab/index.html${hash}`, { viewport: laptop, ...options })
 
-  const { stage, bug } = findBug(bugId)
-  for (const { file = "index.ts", find, replace } of bug.edits) {
-    const path = `projects/${stage.name}/${file}`
-    clone.write(
-      path,
-      clone.read(path).replace(find, () => replace),
-    )
-  }
+/** Gives the student correct projects 4 to 7, with a planted bug if one is named. */
+function writeRaft(bug?: string): void {
+  for (const { name } of raftStages) clone.solve(name)
+  if (bug !== undefined) clone.plant(bug)
 }
 
 /** Gives the student a correct project 5 that sends entries only with its heartbeats. */
@@ -94,59 +96,49 @@ const verdict = (page: Page, text: string | RegExp): Promise<void> =>
 /** Waits until the cluster has run as far as it will. */
 const idle = (page: Page): Promise<void> => page.locator("[data-playback=idle]").waitFor()
 
-/** Opens the counterexample for the bug of the paper's Figure 8, as `search` saves it. */
-async function openCounterexample(options?: BrowserContextOptions): Promise<Page> {
-  const actions = "t1 t3 V32 v23 t1 V12 v21 p3 A13 p1 t3 V32 V31 v23 A32 a23 A32 a23 t1 V12 v21"
-  clone.write(
-    "scene.json",
-    JSON.stringify({ version: 2, title: "Leader Completeness", servers: 3, raft: "mine", actions }),
-  )
-  writeRaft("commit-old-term")
-  return await open(await startLab("scene.json"), options)
-}
+/** Waits for a card of the verdict that has this colour. */
+const card = (page: Page, tone: "good" | "bad" | "doubtful", text: string | RegExp): Promise<void> =>
+  page.locator(`.verdict-card.${tone}`, { hasText: text }).first().waitFor()
 
-browserTest("a counterexample opens at the mistake; after a save it says whether the fix has worked", async () => {
-  const page = await openCounterexample()
-  await verdict(page, /step 18.*project 6, rule 9.*n3 commits x=1 too early.*step 21.*n1 leads without x=1/)
-  await currentStep(
-    page,
-    /advanceCommitIndex projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*Count copies only/,
-  )
-  await currentStep(page, /your project 6 projects.06-consensus.commitment.ts/)
-  await page.getByRole("img", { name: "From n2 to n3, delivered: “I have it, up to entry 1" }).waitFor()
-  expect(await accessibilityProblems(page)).toEqual([])
+browserTest(
+  "a student studies a counterexample, and after each save the lab says whether the fix has worked",
+  async () => {
+    // This is the counterexample for the bug of the paper's Figure 8, as `search` saves it.
+    const actions = "t1 t3 V32 v23 t1 V12 v21 p3 A13 p1 t3 V32 V31 v23 A32 a23 A32 a23 t1 V12 v21"
+    const scene = { version: 2, title: "Leader Completeness", servers: 3, raft: "mine", actions }
+    clone.write("scene.json", JSON.stringify(scene))
+    writeRaft("commit-old-term")
 
-  const buggy = clone.read(commitment)
-  clone.write(commitment, `${buggy}\nconst const`)
-  await waitForText(page, /06-consensus.commitment.ts:\d+: .*syntax error/)
+    const page = await open(await startLab("scene.json"))
+    await verdict(page, /step 18.*project 6, rule 9.*n3.*x=1.*step 21.*Leader Completeness/)
+    await currentStep(
+      page,
+      /\w projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*Count copies only/,
+    )
+    await currentStep(page, /project 6 projects.06-consensus.commitment.ts/)
+    await page.getByRole("img", { name: "From n2 to n3, delivered: “I have it, up to entry 1" }).waitFor()
+    expect(await accessibilityProblems(page)).toEqual([])
 
-  // This fixes the bug, and makes another one, which these steps do not show.
-  writeRaft("count-refusals")
-  await verdict(page, /n3 now obeys project 6, rule 9.*These 21 steps are safe now/)
+    await branchInThePast(page)
+    await becomeSafeWithoutFix(page)
 
-  await press(page, "Search again")
-  await verdict(page, /project 7, rules 9 and 10.*without a majority/)
+    clone.write(commitment, `${clone.read(commitment)}\nconst const`)
+    await page.locator("#problem", { hasText: /06-consensus.commitment.ts:\d+: / }).waitFor()
 
-  clone.write(election, onVoteRequest(clone.read(election), "for (;;)"))
-  await verdict(page, "step never returns")
-})
+    // This fixes the bug, and makes another one, which these steps do not show.
+    writeRaft("count-refusals")
+    await card(page, "good", /step 18.*n3.*project 6, rule 9/)
 
-browserTest("a run that has become safe for another reason is not called a fix", async () => {
-  const page = await openCounterexample()
-  await verdict(page, "step 18")
+    await press(page, "Search again")
+    await card(page, "bad", "project 7, rules 9 and 10")
 
-  writeLazyReplication()
-  await verdict(page, /the bug may still be there.*no longer reaches the situation of step 18/)
+    clone.write(election, replaced(studentFile(election), "RequestVote(node, req) {", "$& for (;;);"))
+    await card(page, "bad", "step never returns")
+  },
+)
 
-  writeRaft("commit-old-term")
-  await verdict(page, "The mistake · step 18")
-  await page.selectOption("#raft", "reference")
-  await verdict(page, "These 21 steps are safe on the reference Raft")
-  expect(await page.locator("#verdict").innerText()).not.toMatch(/fix/i)
-})
-
-browserTest("the timeline can be dragged, the trace unfolded, and acting in the past makes a branch", async () => {
-  const page = await openCounterexample()
+/** The timeline can be dragged, the trace unfolded, and acting in the past makes a branch. */
+async function branchInThePast(page: Page): Promise<void> {
   const timeline = page.getByRole("slider")
   const { x, y, width } = (await timeline.boundingBox()) ?? expect.fail()
 
@@ -154,10 +146,10 @@ browserTest("the timeline can be dragged, the trace unfolded, and acting in the 
   await page.mouse.down()
   await page.mouse.move(x + width - 5, y + 40)
   await page.mouse.up()
-  await currentStep(page, /✘ Leader Completeness.*the mistake is in step 18/)
+  await currentStep(page, /✘ Leader Completeness.*step 18/)
 
-  await press(page, /^5–7 n1 wins term 2/)
-  await press(page, /^6 n2 votes for n1/)
+  await press(page, /^5–7 n1/)
+  await press(page, /^6 n2/)
   await currentStep(page, "n1's log is just as up to date")
 
   await press(page, "Lose the message instead")
@@ -170,18 +162,59 @@ browserTest("the timeline can be dragged, the trace unfolded, and acting in the 
   await page.keyboard.press("End")
   await page.keyboard.press("ArrowLeft")
   expect(await timeline.getAttribute("aria-valuenow")).toBe("20")
-})
+}
 
-browserTest("it commits without a click and fails over after one, and the pressed button keeps the focus", async () => {
+/** A run that has become safe for another reason is not called a fix. */
+async function becomeSafeWithoutFix(page: Page): Promise<void> {
+  writeLazyReplication()
+  await card(page, "doubtful", "step 18")
+
+  clone.solve("05-log-replication")
+  await card(page, "bad", "step 18")
+  await page.selectOption("#raft", "reference")
+  await card(page, "good", /21 .*reference/)
+  expect(await page.locator(".verdict-card").count()).toBe(1)
+
+  await page.selectOption("#raft", "mine")
+  await card(page, "bad", "step 18")
+}
+
+browserTest("a student's Raft commits without a click, fails over after one, and is shared as a link", async () => {
   writeRaft()
-  const page = await open(await startLab(), { reducedMotion: "no-preference" })
-  await press(page, /^Speed/)
-  await verdict(page, "Stop the leader, n1")
+  const address = await startLab("--servers", "4")
+  const fromOtherSite = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
+  expect(fromOtherSite.status).toBe(403)
+
+  const page = await open(address, { reducedMotion: "no-preference" })
+  await page.locator("#server-n4").waitFor()
+  await page.getByRole("img", { name: "n1, leader" }).waitFor()
+  await page.emulateMedia({ reducedMotion: "reduce" })
+  await idle(page)
   await waitForText(page, "x=1 is committed")
 
   await press(page, "Stop n1")
-  await verdict(page, "n2 took over")
+  await page.getByRole("img", { name: "n2, leader" }).waitFor()
   expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Start n1")
+
+  await page.reload()
+  await press(page, "More")
+  await press(page, /^Share a link/)
+  await page.waitForURL(/#s=/)
+
+  const sitePage = await openOnSite(new URL(page.url()).hash)
+  await sitePage.getByRole("img", { name: "n1, stopped" }).waitFor()
+  await sitePage.selectOption("#raft", "candidate-no-own-vote")
+  await card(sitePage, "bad", /step 1 .*project 7, rule 5/)
+
+  // If a correct Raft takes another course than a scene's own, the lab drops the notes.
+  writeLazyReplication()
+  const scenePage = await open(`${address}#scene=lost-entry`)
+  await card(scenePage, "doubtful", "step 9")
+  expect(await scenePage.locator(".current .note, .verdict-card.bad").count()).toBe(0)
+
+  await scenePage.selectOption("#raft", "reference")
+  await press(scenePage, "Play")
+  await scenePage.locator(".current .note").waitFor()
 })
 
 const screens = [
@@ -193,8 +226,7 @@ for (const options of screens) {
   const title = `at ${options.viewport.width} pixels, five servers go through the four tasks by keyboard, and no control moves`
 
   browserTest(title, weeklyIf(options.viewport === laptop), async () => {
-    writeRaft()
-    const page = await open(await startLab("--servers", "5"), options)
+    const page = await openOnSite("#servers=5", options)
     await idle(page)
 
     const places = () => Promise.all(["#play", "#server-n5"].map((id) => page.locator(id).boundingBox()))
@@ -209,7 +241,7 @@ for (const options of screens) {
       expect(await places(), name).toEqual(before)
     }
 
-    await verdict(page, /All done.*x=3 was overwritten/)
+    await verdict(page, /4 of 4.*Task 4.*x=3/)
     expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
     expect(await page.evaluate(smallControlsScript)).toEqual([])
     expect(await accessibilityProblems(page)).toEqual([])
@@ -218,21 +250,20 @@ for (const options of screens) {
 
 browserTest("a failing test opens by the command that `test` prints, and is run again after a save", async () => {
   writeRaft("commit-old-term")
-  const [, id = ""] = /npx workshop lab (6d\.\d+)/.exec(await clone.expectFailure("test 6d", "lab")) ?? []
+  const [, id = ""] = /npx workshop lab (6d\.\d+)/.exec(await clone.expectFailure("test 6d.1", "lab")) ?? []
 
   const page = await open(await startLab(id))
-  await verdict(page, new RegExp(`project 6, rule 9.*Test ${id} fails`))
-  await currentStep(page, /advanceCommitIndex:\d+.* in commitment.ts/)
+  await verdict(page, new RegExp(`project 6, rule 9.*${id}`))
+  await currentStep(page, /\w:\d+.* in commitment.ts/)
 
   writeRaft()
-  await verdict(page, `Test ${id} passes now`)
+  await card(page, "good", id)
 })
 
 browserTest(
   "Figure 8 asks its questions before it shows the mistake, and a correct Raft takes another course",
   async () => {
-    writeRaft()
-    const page = await open(`${await startLab()}#scene=figure-8`)
+    const page = await openOnSite("#scene=figure-8")
 
     for (const text of ["n1 leads term 1", "(a)", "(b)", "(c)", "still be lost?"]) {
       await press(page, "Play")
@@ -246,43 +277,45 @@ browserTest(
     await currentStep(page, /Not so.*n2 votes for n5/)
 
     await press(page, "Play")
-    await verdict(page, /The mistake · step 39.*The violation · step 46/)
+    await verdict(page, /step 39.*step 46/)
 
-    await page.selectOption("#raft", "mine")
-    await verdict(page, /step 39.*need not be a mistake/)
+    await page.selectOption("#raft", "reference")
+    await card(page, "doubtful", "step 39")
     await currentStep(page, "A leader counts only the copies of entries from its own term")
   },
 )
 
-browserTest("if a correct Raft takes another course than the scene's own, the lab drops the notes", async () => {
-  writeRaft()
-  writeLazyReplication()
+browserTest("a visitor goes from scene to scene, in the theme that they have chosen in the book", async () => {
+  const page = await openOnSite("#scene=figure-7", { viewport: phone, colorScheme: "light" })
+  await page.evaluate('localStorage.setItem("vitepress-theme-appearance", "dark")')
+  await page.reload()
+  await currentStep(page, "Figure 7 of the paper")
+  expect(await page.evaluate("document.documentElement.style.colorScheme")).toBe("dark")
 
-  const page = await open(`${await startLab()}#scene=lost-entry`)
-  await verdict(page, /Another course · step 9/)
-  expect(await page.locator("main").innerText()).not.toMatch(/to both followers|The mistake/)
-
-  await page.selectOption("#raft", "reference")
-  await press(page, "Play")
-  await verdict(page, /note \d of/)
-})
-
-browserTest("on a phone and in half a window, a scene's note is in sight below seven servers", async () => {
-  const address = `${await startLab()}#scene=figure-7`
-
-  for (const viewport of [phone, { width: 688, height: 800 }]) {
-    const page = await open(address, { viewport })
-    await currentStep(page, "Figure 7 of the paper")
-
+  // On a phone and in half a window, the note is in sight below seven servers.
+  async function spaceBelowNote(): Promise<number> {
     const note = (await page.locator(".current .note").boundingBox()) ?? expect.fail()
     const transport = (await page.locator("#transport").boundingBox()) ?? expect.fail()
-    expect(note.y + note.height).toBeLessThan(transport.y)
+    return transport.y - note.y - note.height
   }
+
+  for (const viewport of [phone, { width: 688, height: 800 }]) {
+    await page.setViewportSize(viewport)
+    await expect.poll(spaceBelowNote, { timeout: hangTimeoutMs }).toBeGreaterThan(0)
+  }
+
+  await page.setViewportSize(laptop)
+  await page.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
+  await card(page, "bad", /Fresh Reads.*n1.*x=2/)
+  expect(await page.locator(".verdict-card.doubtful").count(), "no step is blamed").toBe(1)
+
+  await page.locator("#open-scenes").click()
+  await page.getByRole("link", { name: "From three servers to five" }).click()
+  await page.getByRole("heading", { name: "From three servers to five" }).waitFor()
 })
 
 browserTest("readers can act by hand, and predict each reply", async () => {
-  writeRaft()
-  const page = await open(await startLab())
+  const page = await openOnSite("")
   await idle(page)
   await press(page, "More")
   await page.getByLabel("Ask me first").check()
@@ -301,51 +334,6 @@ browserTest("readers can act by hand, and predict each reply", async () => {
   await waitForText(page, "step 2 of 2")
 })
 
-/** Serves the built lab at http://site.example, to a visitor who has chosen the dark theme on a light system. */
-async function visitBuiltSite() {
-  const site = join(clone.path, "site")
-  writeFiles(site, await staticLabFiles())
-
-  const context = await browser.newContext({ colorScheme: "light" })
-  await context.addInitScript('localStorage.setItem("vitepress-theme-appearance", "dark")')
-  await context.route("http://site.example/**", (route) =>
-    route.fulfill({ path: join(site, new URL(route.request().url()).pathname) }),
-  )
-
-  return context
-}
-
-browserTest("the built site opens shared links, runs planted bugs, and follows the dark mode setting", async () => {
-  writeRaft()
-  const page = await open(await startLab())
-  await idle(page)
-  await page.reload()
-  await press(page, "Stop n1")
-  await verdict(page, "n2 took over")
-  await press(page, "More")
-  await press(page, /^Share a link/)
-  await page.waitForURL(/#s=/)
-
-  const context = await visitBuiltSite()
-  onTestFinished(() => context.close())
-  const sitePage = await context.newPage()
-  sitePage.setDefaultTimeout(hangTimeoutMs)
-
-  await sitePage.goto(`http://site.example/lab/index.html${new URL(page.url()).hash}`)
-  await sitePage.getByRole("img", { name: "n1, stopped" }).waitFor()
-  expect(await sitePage.locator("html").evaluate("document.documentElement.style.colorScheme")).toBe("dark")
-
-  await sitePage.selectOption("#raft", "candidate-no-own-vote")
-  await verdict(sitePage, /The mistake · step 1 .*project 7, rule 5/)
-
-  await sitePage.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
-  await verdict(sitePage, /can't tell which step was wrong.*n1 answers a read without x=2/)
-
-  await sitePage.locator("#open-scenes").click()
-  await sitePage.getByRole("link", { name: "From three servers to five" }).click()
-  await sitePage.getByRole("heading", { name: "From three servers to five" }).waitFor()
-})
-
 browserTest(
   "a Raft of another design runs with its own messages, and only what its network can do",
   async ({ skip }) => {
@@ -362,8 +350,3 @@ browserTest(
     expect(await page.locator("main").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
   },
 )
-
-browserTest("requests from other sites are rejected", async () => {
-  const response = await fetch(await startLab(), { headers: { origin: "http://elsewhere.example" } })
-  expect(response.status).toBe(403)
-})

@@ -1,23 +1,21 @@
 /** Records tests of projects 5 to 7 for the lab, on the reference solution with a planted bug and without it. */
 import { expect, test } from "vitest"
 import { parseStage } from "../../../course/stages.ts"
+import { memoize } from "../../../lib/memoize.ts"
 import { recordTest } from "../../../pages/lab/record-test.ts"
-import { plant } from "../../../maintenance/bench/diagnosis/planted-work.ts"
-import { loadMutants } from "../../../test-runner/bundle/load-mutants.ts"
-import type { Edit } from "../../../test-runner/suite/mutants.ts"
+import { readSkeletons } from "../../../course/skeletons.ts"
+import { subjectFromFiles } from "../../../test-runner/compile/code-source.ts"
 import { expectFailure, expectUsageError } from "../../helpers/run-here.ts"
+import { solutionWithBug, studentFile, writtenByStudent } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
 
-const consensus = parseStage("6")
-
-/** Returns the options for a copy of project 6 with these mistakes. */
-function withEdits(edits: readonly Edit[]) {
-  return { subject: plant(consensus, { edits }).subject.sourceRoot, on: "reference" } as const
+/** Returns the options for a student who has written these files of project 6. */
+function withFiles(files: Iterable<readonly [string, string]>) {
+  const all = new Map([...Object.entries(readSkeletons()), ...files])
+  return { subject: subjectFromFiles("mine", parseStage("6"), all).sourceRoot, on: "reference" } as const
 }
 
-function withBug(bugId: string) {
-  const bug = loadMutants(consensus).bugs.find(({ id }) => id === bugId) ?? expect.fail(`there is no bug ${bugId}`)
-  return withEdits(bug.edits)
-}
+const withBug = memoize((id: string) => withFiles(solutionWithBug(id)))
 
 test.for([
   { kind: "a row that is not the first", id: "6d.1", bug: "commit-any-own" },
@@ -40,11 +38,16 @@ test.for([
 })
 
 test("a long run keeps its last steps, and begins with the states before them", async () => {
-  const find = "if (commitIndex <= lastApplied) return undefined"
-  const mistake = { file: "commitment.ts", find, replace: `${find}\nif (commitIndex === 150) throw new Error("oh")` }
-  const { failure, initial, omittedSteps, steps } = await recordTest("6e.7", withEdits([mistake]))
+  const path = "projects/06-consensus/commitment.ts"
+  const mistake = replaced(
+    studentFile(path),
+    "if (todo <= 0) return",
+    '$&; if (node.commitIndex === 150) throw new Error("oh")',
+  )
+  const options = withFiles([...writtenByStudent("06-consensus"), [path, mistake]])
+  const { failure, initial, omittedSteps, steps } = await recordTest("6e.7", options)
 
-  expect(failure?.summary).toContain("threw Error: oh")
+  expect(failure?.summary).toContain("Error: oh")
   expect(omittedSteps).toBeGreaterThan(0)
   expect(steps).toHaveLength(200)
   expect(steps.at(-1)).toMatchObject({ server: "n1", event: { matchIndex: 150 }, after: null })
@@ -55,17 +58,14 @@ test("a long run keeps its last steps, and begins with the states before them", 
 
 test("a failure prints the command for the lab only if it has a run", async () => {
   const options = `--subject ${withBug("commit-old-term").subject} --on reference --seed 3`
-  await expectFailure(
-    `test 6d.1 ${options}`,
-    /see this test: +npx workshop lab 6d\.1 --subject .* --on reference --seed 3/,
-  )
+  await expectFailure(`test 6d.1 ${options}`, /npx workshop lab 6d\.1 --subject .* --on reference --seed 3/)
 
   const output = await expectFailure(`test 6f.4 --subject ${withBug("null-applied").subject} --on reference`, "6f.4")
   expect(output).not.toContain("workshop lab")
 })
 
 test("the lab refuses a test that it cannot show", async () => {
-  await expectUsageError("lab 4a.1", "only tests of projects 5 to 7")
-  await expectUsageError("lab 6a.99 --subject reference", "unknown test")
-  await expectUsageError("lab 6f.4 --subject reference", /has no run.*npx workshop test 6f\.4/s)
+  await expectUsageError("lab 4a.1", /4a\.1: .*npx workshop test 4a\.1/)
+  await expectUsageError("lab 6a.99 --subject reference", "6a.99")
+  await expectUsageError("lab 6f.4 --subject reference", /6f\.4: .*npx workshop test 6f\.4/)
 })

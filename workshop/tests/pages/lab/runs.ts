@@ -1,8 +1,12 @@
 /** Makes runs for the tests of the lab. Actions such as `t1` are explained in `workshop/raft/scenes/notation.ts`. */
+import { readFileSync } from "node:fs"
+import { expect } from "vitest"
+import * as z from "zod"
 import type { Raft } from "../../../../projects/08-testing/contract.ts"
 import { pick, random } from "../../../../projects/08-testing/given/random.ts"
 import { nextAction, type SchedulerOptions } from "../../../pages/lab/free-play/scheduler.ts"
-import { loadRuleChecker, loadTesting } from "../../../raft/loader/loader.ts"
+import { findBug } from "../../../raft/loader/changed-rafts.ts"
+import { loadMutantRaft, loadRuleChecker, loadTesting } from "../../../raft/loader/loader.ts"
 import { parseActions } from "../../../raft/scenes/notation.ts"
 import { hasProject11 } from "../../../raft/scenes/reads.ts"
 import { statesFromRecords, type ClusterState } from "../../../raft/scenes/replay.ts"
@@ -66,4 +70,19 @@ export function randomActions(
     actions = [...actions, action]
   }
   return actions
+}
+
+/** A counterexample from `workshop search` for each unsafe planted bug of projects 4 to 7 that it finds. */
+export const counterexamples = z
+  .record(z.string(), z.object({ servers: z.number(), actions: z.string() }))
+  .parse(JSON.parse(readFileSync(new URL("counterexamples.json", import.meta.url), "utf8")))
+
+export async function loadBug(id: string): Promise<Raft> {
+  const { stage, bug } = findBug(id)
+  return await loadMutantRaft(stage, bug)
+}
+
+export function counterexampleOn(raft: Raft, id: string): readonly ClusterState[] {
+  const { servers, actions } = counterexamples[id] ?? expect.fail(`no counterexample for ${id}`)
+  return new Run(raft, servers).act(actions).states
 }

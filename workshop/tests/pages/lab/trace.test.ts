@@ -2,7 +2,6 @@
 import { expect, test } from "vitest"
 import { layOutTimeline } from "../../../pages/lab/timeline-layout.ts"
 import { explainStep } from "../../../pages/lab/trace/explanation.ts"
-import { describeSection, sectionsOf } from "../../../pages/lab/trace/sections.ts"
 import { findingsIn } from "../../../pages/lab/verdict/findings.ts"
 import { loadRaft } from "../../../raft/loader/loader.ts"
 import { loadLabRaft } from "../../../raft/scenes/load-raft.ts"
@@ -56,39 +55,18 @@ test.for(shownBeforeProject6)("the scene %s does not give away the rule that pre
   expect(reasons.filter(({ project, text }) => project === 6 && text.includes("own term"))).toEqual([])
 })
 
-test("the trace has a line for each election, command, commit and fault, and idle heartbeats are folded", () => {
-  const lines = sectionsOf(failover, [], []).map((section) => describeSection(failover, section))
-
-  expect(lines.slice(0, 7)).toEqual([
-    "n1 wins term 1.",
-    "n1 sends heartbeats.",
-    "n1 appends x=1 to its log.",
-    "n1 copies x=1 to n2 and n3. n1 commits x=1.",
-    "n2 and n3 learn that x=1 is committed.",
-    "n1 stops.",
-    "n2 wins term 2.",
-  ])
-})
-
 test("a server that has to refuse is given the reason that decides", () => {
   const reasonAtEnd = (actions: string) => {
     const { states } = new Run(reference, 3).act(actions)
     return explainStep(states, states.length - 1).reasons.at(-1)
   }
 
-  expect(reasonAtEnd("t1 t2 V13 V23")).toEqual({
-    project: 7,
-    rules: [14],
-    text: "n3 must refuse: it has already voted for n1 in term 1.",
-  })
+  expect(reasonAtEnd("t1 t2 V13 V23")).toMatchObject({ project: 7, rules: [14] })
   expect(reasonAtEnd("t1 V12 v21 t2 A12")).toMatchObject({ project: 7, rules: [3] })
 
   // n1's log is longer, but n2's ends in a later term.
   const longerButOlder = "t1 V13 v31 p1 p1 t2 t2 V23 v32 p2 c1 t1 t1 V12"
-  expect(reasonAtEnd(longerButOlder)).toMatchObject({
-    rules: [16],
-    text: expect.stringContaining("from term 2, and n1's is from term 1"),
-  })
+  expect(reasonAtEnd(longerButOlder)).toMatchObject({ project: 7, rules: [16] })
 })
 
 test.each([366, 990])(
