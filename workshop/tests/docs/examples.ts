@@ -6,6 +6,7 @@ import { stripVTControlCharacters } from "node:util"
 import { makeTempFolder } from "#host/temp-folders"
 import type { Document } from "../../pages/book/markdown.ts"
 import { formatWarning } from "../../teach/commands/isolation.ts"
+import { optimizeLater } from "../../test-runner/process/node-options.ts"
 import { findBubblewrap } from "../../test-runner/sandbox/find-bubblewrap.ts"
 import { escapeRegExp } from "./escape-regexp.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
@@ -74,6 +75,9 @@ const programs: Readonly<Record<string, string>> = {
   vitest: "node_modules/vitest/vitest.mjs",
 }
 
+/** With these, a command of a few seconds spends less time on compiling and on collecting garbage. */
+const nodeOptions = [...optimizeLater, "--min-semi-space-size=32"]
+
 /**
  * Runs a command in a repository.
  * @returns its exit code and its output
@@ -92,7 +96,7 @@ export async function runExample(
   const file = join(makeTempFolder("example"), "output.txt") // one file for both streams keeps their lines in order
   const output = openSync(file, "a")
 
-  const child = spawn(process.execPath, [program, ...args], {
+  const child = spawn(process.execPath, [...nodeOptions, program, ...args], {
     cwd,
     env: childEnvironment(),
     stdio: ["ignore", output, output],

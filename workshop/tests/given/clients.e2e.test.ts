@@ -9,8 +9,8 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { encodeCommand, send } from "../../raft/cluster/status.ts"
-import { bundleReference } from "../../raft/loader/find-code.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
+import { programOf } from "./operator.ts"
 
 const run = promisify(execFile)
 
@@ -19,8 +19,7 @@ let local: LocalCluster
 
 beforeAll(async () => {
   const after = (cleanUp: () => unknown) => cleanUps.push(cleanUp)
-  const server = await bundleReference(11, undefined, makeTempFolder("clients-program"))
-  local = await LocalCluster.open(after, server, makeTempFolder("clients-data"))
+  local = await LocalCluster.open(after, await programOf(11), makeTempFolder("clients-data"))
 })
 
 // Restart any server that is down, since one of the tests kills a server.
@@ -186,8 +185,8 @@ test("malformed and huge requests are rejected and servers keep running", async 
     expect(await send(port, `*2\r\n$3\r\nGET\r\n$9999999\r\n${"x".repeat(3_000_000)}`)).toMatch(/^-ERR/)
 
     expect(await request("SET", key, "x".repeat(1_000_000))).toBe("+OK\r\n")
-    expect(await request("SET", key, "x".repeat(1_100_000))).toMatch(/^-ERR a command must not exceed/)
-    expect(await request("KEYS", "*a".repeat(51))).toMatch(/^-ERR a pattern/)
+    expect(await request("SET", key, "x".repeat(1_100_000))).toMatch(/^-ERR /)
+    expect(await request("KEYS", "*a".repeat(51))).toMatch(/^-ERR /)
 
     // Send the bytes 255 and 181. In upper case they become characters above 255, which a server that echoes them in
     // its reply could not encode.

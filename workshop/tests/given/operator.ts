@@ -3,21 +3,21 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, vi } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
+import { parseStage } from "../../course/stages.ts"
+import { memoize } from "../../lib/memoize.ts"
 import { root } from "../../lib/root.ts"
 import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
-import { bundleReference } from "../../raft/loader/find-code.ts"
+import { bundleProject } from "../../test-runner/bundle/bundle.ts"
+import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { createServer, ownCluster } from "./members.ts"
 
-const programs = new Map<number, Promise<readonly string[]>>()
-
-/** The command that starts a server of the reference solution. */
-export function programOf(project: 10 | 11): Promise<readonly string[]> {
-  const program = programs.get(project) ?? bundleReference(project, undefined, makeTempFolder("operator-program"))
-  programs.set(project, program)
-  return program
-}
+/** The command that starts a server of the reference solution. Without source maps, it starts sooner. */
+export const programOf = memoize(async (project: 10 | 11): Promise<readonly string[]> => {
+  const { server } = await bundleProject(parseStage(String(project)), referenceSource, makeTempFolder("operator-program"))
+  return server
+})
 
 export function afterTest(cleanUp: () => unknown): void {
   onTestFinished(async () => {

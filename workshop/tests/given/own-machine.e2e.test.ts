@@ -6,7 +6,7 @@ import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
-import { bundleServer } from "../../test-runner/bundle/bundle.ts"
+import { bundleProject } from "../../test-runner/bundle/bundle.ts"
 import { codeSourceForTool, subjectFromFiles } from "../../test-runner/compile/code-source.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { studentProjectFiles } from "../helpers/student-work.ts"
@@ -38,7 +38,7 @@ async function openCluster(after: After, project: string, ids: readonly string[]
 
   const stage = parseStage(project)
   const source = codeSourceForTool(subjectFromFiles("student", stage, files), stage, undefined)
-  const { server } = await bundleServer(stage, source, makeTempFolder("program"))
+  const { server } = await bundleProject(stage, source, makeTempFolder("program"))
   return await LocalCluster.open(after, server, makeTempFolder("data"), { ids })
 }
 

@@ -17,11 +17,10 @@ import { root } from "../../lib/root.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
-import { bundleReference } from "../../raft/loader/find-code.ts"
 import { bundleProject } from "../../test-runner/bundle/bundle.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
-import { sendToLeader, sendIfLeader } from "./operator.ts"
+import { programOf, sendToLeader, sendIfLeader } from "./operator.ts"
 
 type Command = readonly string[]
 type Argv = readonly string[]
@@ -132,14 +131,8 @@ function clusterStarter(serverArgv: () => Promise<Argv> | Argv, ids?: readonly s
   }
 }
 
-/** The argument of `bundleReference` that selects no planted bug. */
-const noBug = undefined
-
-function referenceStarter(project: number, ...flags: Argv): Start {
-  return clusterStarter(async () => {
-    const argv = await bundleReference(project, noBug, makeTempFolder("redis-program"))
-    return [...argv, ...flags]
-  })
+function referenceStarter(project: 10 | 11, ...flags: Argv): Start {
+  return clusterStarter(async () => [...(await programOf(project)), ...flags])
 }
 
 const python = join(root, "solutions/python")
@@ -192,7 +185,7 @@ test("servers in Python and in TypeScript apply the same entries in the same way
   skip(!isInstalled("python3", "--version"), "needs Python")
 
   await withCleanUp(async (after) => {
-    const server = await bundleReference(10, noBug, makeTempFolder("redis-program"))
+    const server = await programOf(10)
     const typescript = await LocalCluster.open(after, server, makeTempFolder("redis-data"))
     // Both objects manage one cluster, with the same ports and folder: n1 runs in Python, the others in TypeScript.
     const pythonCluster = new LocalCluster({ ...typescript.options, server: pythonServer, fresh: false })

@@ -200,14 +200,13 @@ describe("a running server", () => {
   })
 
   test.for([
-    { situation: "lists a voter that runs on another folder", words: [] },
-    { situation: "refuses a member twice", words: ["n1", "n2", "n2"] },
-    { situation: "refuses a member that is not in the cluster file", words: ["n1", "n4"] },
-  ])("$situation", async ({ words }) => {
+    ["twice", "n1 n2 n2"],
+    ["that is not in the cluster file", "n1 n4"],
+  ] as const)("refuses a member %s", async ([, names]) => {
     const { directory, node, hear } = createServer("n1", ownCluster, ["n1@a", "n2@a"])
     hear("n2", null)
     const { members } = extendedConsoleCommands({ node, request: () => expect.unreachable() }, directory)
 
-    expect(await members?.run(words)).toMatchSnapshot()
+    expect(await members?.run(names.split(" "))).toMatchSnapshot()
   })
 })

@@ -13,8 +13,11 @@ if (!hasBrowser) console.warn("no browser: skipping the tests of pages (apt-get 
 
 export const browserTest = test.skipIf(!hasBrowser)
 
+/** A test's page lives for seconds, so V8's best compiler would take more time than it saves, above all for esbuild. */
+const compilesQuickly = "--js-flags=--liftoff-only --no-turbofan --min-semi-space-size=32"
+
 export const launchBrowser = (): Promise<Browser> =>
-  chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu"] })
+  chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu", compilesQuickly] })
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 

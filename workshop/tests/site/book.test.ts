@@ -203,7 +203,7 @@ browserTest("the game has the book's header and colours, uses the student's Raft
   await page.locator("#reveal").click()
   await page.locator("#yours").click()
   await page.locator(".verdict.good").waitFor()
-  expect(await page.locator("#controls").getByRole("link", { name: "the introduction" }).count()).toBe(0)
+  expect(await page.locator(".where-to-begin").count()).toBe(0)
 
   await page.getByRole("link", { name: "Now build it" }).click()
   await page.waitForURL(addressOf("projects/04-the-log/"))
@@ -222,7 +222,7 @@ browserTest("the terminal and the game tell somebody who has started nothing whe
   await page.locator("#yours").click()
   await page.getByText("The level's flawed Raft, not yours").waitFor()
 
-  await page.getByText("Project 6 comes later").getByRole("link", { name: "the introduction" }).click()
+  await page.locator(".where-to-begin", { hasText: "6" }).getByRole("link", { name: "the introduction" }).click()
   await page.waitForURL(beginning)
   await page.getByRole("heading", { name: "Raft in twenty minutes" }).waitFor()
 })

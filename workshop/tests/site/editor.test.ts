@@ -11,7 +11,7 @@ import { atExperiment, finishedLog, logFile, withLine } from "../editor/student-
 import { siteWithVisitors } from "../editor/visitors.ts"
 import { browserTest, outOfSightScript } from "../helpers/browser.ts"
 import { SharedClone } from "../helpers/clone.ts"
-import { studentFile } from "../helpers/student-work.ts"
+import { writtenByStudent } from "../helpers/student-work.ts"
 import { inOrder, lineNumberOf } from "../helpers/text.ts"
 
 const { site, newVisitor } = await siteWithVisitors()
@@ -19,6 +19,11 @@ const clone = new SharedClone()
 
 const firstAttempt = atExperiment("4/replace-the-rest")[logFile] ?? ""
 const addedLine = lineNumberOf(withLine("HERE"), "HERE")
+
+const fullStorageScript = `Storage.prototype.setItem = () => { throw new DOMException("full", "QuotaExceededError") }`
+const blockedStorageScript = `for (const name of ["localStorage", "sessionStorage"]) {
+  Object.defineProperty(window, name, { get() { throw new DOMException("denied", "SecurityError") } })
+}`
 
 browserTest("a visitor goes from the front page to a finished project, and needs no network on the way", async () => {
   const page = await (await newVisitor()).newPage()
@@ -81,9 +86,7 @@ browserTest("a visitor goes from the front page to a finished project, and needs
   expect(await editor.verdict()).toContain("5a.1")
 })
 
-browserTest(
-  "project 7's lesson runs the simulator and the lab, and a failure leads to an earlier project",
-  async () => {
+browserTest("project 7's lesson runs the simulator, opens a test in the lab, and marks what needs a terminal", async () => {
     const visitor = await newVisitor()
     await withhold(visitor, "types-worker.js")
     const editor = await EditorPage.open(visitor, `${site}editor/#7`, atExperiment("7/keep-the-vote"))
@@ -95,26 +98,32 @@ browserTest(
     await editor.press("I've done it, so show the test")
     await editor.press("See this test in the lab")
     await editor.frame("The lab").locator(".verdict-card.bad", { hasText: "7f.1" }).waitFor()
+})
 
-    const project = editor.page.getByRole("combobox", { name: "Project" })
-    await project.selectOption("4")
-    await editor.write(withLine("if (log.entries.length === 3) return 2"))
-    await project.selectOption("5")
-    await editor.write(studentFile("projects/05-log-replication/index.ts"))
-
-    await editor.press("Find out which project makes it fail")
-    expect(await editor.output()).toMatch(inOrder(/✘ project 5/, /✔ project 5/, /✘ project 4/, /4a\.\d/))
-  },
-)
-
-browserTest("an interrupted download goes on by itself, and bad code gets its line and never a pass", async () => {
+browserTest("a failure that an earlier project causes leads to that project", async () => {
   const visitor = await newVisitor()
   await withhold(visitor, "types-worker.js")
 
+  const replication = Object.fromEntries(writtenByStudent("05-log-replication"))
+  const work = { ...replication, [logFile]: withLine("if (log.entries.length === 3) return 2") }
+  const editor = await EditorPage.open(visitor, `${site}editor/#5`, work)
+
+  await editor.press("Find out which project makes it fail")
+  expect(await editor.output()).toMatch(inOrder(/✘ project 5/, /✔ project 5/, /✘ project 4/, /4a\.\d/))
+})
+
+browserTest("after an interrupted download and with a full storage, bad code gets its line and no pass", async () => {
+  const visitor = await newVisitor()
+  await withhold(visitor, "types-worker.js")
+  await visitor.addInitScript(fullStorageScript)
+
   const interrupted = /esbuild\.wasm$|04-the-log\/$/
   await visitor.route(interrupted, (route) => route.abort())
-  const editor = await EditorPage.open(visitor, `${site}editor/#4`, { [logFile]: finishedLog })
+  const editor = await EditorPage.open(visitor, `${site}editor/#4`)
   const { page } = editor
+
+  await editor.write(withLine("throw new Error('typed here')"))
+  await page.getByRole("alert").getByText("can't store your work").waitFor()
 
   const progress = page.locator("#tests", { hasText: /[1-9]\d? %/ })
   await progress.getByText(describeProblem(new TypeError("Failed to fetch"))).waitFor()
@@ -125,7 +134,7 @@ browserTest("an interrupted download goes on by itself, and bad code gets its li
 
   await visitor.unroute(interrupted)
   await editor.frame("The lesson").getByRole("button", { name: "Show the tests" }).waitFor()
-  expect(await editor.isDone()).toBe(true)
+  expect(await editor.verdict()).toContain("typed here")
 
   const notLoading = [
     [withLine("if (log) {"), "}", addedLine],
@@ -215,25 +224,15 @@ describe("work is never lost", () => {
     expect(stored).toBe(`${longFile}// the end\n// dictated`)
   })
 
-  const brokenStorage = {
-    full: `Storage.prototype.setItem = () => { throw new DOMException("full", "QuotaExceededError") }`,
-    blocked: `for (const name of ["localStorage", "sessionStorage"]) {
-      Object.defineProperty(window, name, { get() { throw new DOMException("denied", "SecurityError") } })
-    }`,
-  }
+  browserTest("if the storage is blocked, the page says so and still works", async () => {
+    const visitor = await newVisitor()
+    await withhold(visitor, "types-worker.js")
+    await visitor.addInitScript(blockedStorageScript)
+    const editor = await EditorPage.open(visitor, `${site}editor/#4`)
 
-  browserTest.each(["full", "blocked"] as const)(
-    "if the storage is %s, the page says so and still works",
-    async (how) => {
-      const visitor = await newVisitor()
-      await withhold(visitor, "types-worker.js")
-      await visitor.addInitScript(brokenStorage[how])
-      const editor = await EditorPage.open(visitor, `${site}editor/#4`)
-
-      await editor.write(withLine("throw new Error('typed here')"))
-      await editor.page.getByRole("alert").getByText("can't store your work").waitFor()
-      expect(await editor.verdict()).toContain("typed here")
-      await editor.frame("The lesson").getByRole("button", { name: "Run search" }).first().waitFor()
-    },
-  )
+    await editor.write(withLine("throw new Error('typed here')"))
+    await editor.page.getByRole("alert").getByText("can't store your work").waitFor()
+    expect(await editor.verdict()).toContain("typed here")
+    await editor.frame("The lesson").getByRole("button", { name: "Run search" }).first().waitFor()
+  })
 })

@@ -4,18 +4,18 @@
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { type Browser, type BrowserContext, type Locator, type Page, type Route } from "playwright-core"
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest"
+import { type Browser, type BrowserContext, type Locator, type Page } from "playwright-core"
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
-import { stateFolder } from "../../lib/root.ts"
+import { withhold } from "../editor/editor-page.ts"
+import { hostSite, siteFolder as site } from "../editor/hosted-site.ts"
 import { hasBrowser, browserTest, laptop, launchBrowser, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs } from "../helpers/clone.ts"
 
-const site = join(stateFolder, "site")
 if (!existsSync(site)) throw new Error("the site has not been built: run npm run docs")
 
 /** GitHub Pages serves a site in a folder. A link that works there also works at the root. */
-const base = "http://site.example/some/folder/"
+const base = await hostSite(afterAll)
 
 const read = (path: string): string => readFileSync(join(site, path), "utf8")
 
@@ -73,11 +73,6 @@ const pages = filesIn(".", site).filter((path) => path.endsWith(".html") && path
 
 const links = pages.flatMap(linksIn)
 
-function serve(route: Route): Promise<void> {
-  const path = fileAt(route.request().url())
-  return route.fulfill(path === undefined ? { status: 404, body: "PAGE NOT FOUND" } : { path })
-}
-
 let browser: Browser
 let context: BrowserContext
 
@@ -89,7 +84,7 @@ beforeAll(async () => {
   context.setDefaultTimeout(hangTimeoutMs)
   // Otherwise, VitePress fetches the page of every link in sight.
   await context.addInitScript("delete window.IntersectionObserver")
-  await context.route("**", serve)
+  await withhold(context, "worker.js")
 })
 
 afterEach(async () => {
@@ -164,24 +159,30 @@ test("every page has a preview: its title, a description and a picture", () => {
   expect(read("projects/07-leader-election/index.html")).toMatch(/og:description" content="A cluster that needs /)
 })
 
-const wideTablesScript = `[...document.querySelectorAll("table")]
-  .filter((table) => table.scrollWidth > table.clientWidth + 1 || table.clientWidth > ${phone.width})
-  .map((table) => table.textContent.slice(0, 60))`
+/** Returns a script that gives a page another body, and lists the tables in it that are too wide. */
+const wideTablesScript = (body: string): string => `(async () => {
+  document.body.innerHTML = ${JSON.stringify(body)}
+  document.body.getBoundingClientRect() // the layout finds out which fonts are needed
+  await document.fonts.ready
+
+  return [...document.querySelectorAll("table")]
+    .filter((table) => table.scrollWidth > table.clientWidth + 1 || table.clientWidth > ${phone.width})
+    .map((table) => table.textContent.slice(0, 60))
+})()`
 
 browserTest("on a phone, no table has to be scrolled sideways", async () => {
-  const withoutScripts = await browser.newContext({ viewport: phone, javaScriptEnabled: false })
-  await withoutScripts.route("**", serve)
-  const page = await withoutScripts.newPage()
-
   const withTables = pages.filter((path) => !isStandalone(path) && read(path).includes("<table"))
   expect(withTables.length).toBeGreaterThan(20)
 
-  for (const path of withTables) {
-    await page.goto(base + path)
-    expect(await page.evaluate(wideTablesScript), path).toEqual([])
-  }
+  const page = await browser.newPage({ viewport: phone, javaScriptEnabled: false })
+  onTestFinished(() => page.close())
+  await page.goto(`${base}docs/learn/introduction.html`)
 
-  await withoutScripts.close()
+  // All pages have the same styles and fonts, so it is enough to load those once.
+  for (const path of withTables) {
+    const [body = ""] = /<body.*<\/body>/s.exec(read(path)) ?? []
+    expect(await page.evaluate(wideTablesScript(body)), path).toEqual([])
+  }
 })
 
 const firstByKind = new Map<string, Link>()
@@ -199,32 +200,32 @@ browserTest.each([...firstByKind.values()])("$kind", async ({ from, href, addres
   await follow(page.locator(selector).first())
 })
 
-browserTest.for([phone, laptop])(
-  "at $width pixels, the front page plays level 1, and a win leads on",
-  async (viewport) => {
-    const introduction = await visit("docs/learn/introduction.html")
-    const page = await follow(introduction.locator("a.title"))
+browserTest("the front page plays level 1 on a laptop and on a phone, and a win leads on", async () => {
+  // The game must also start if the router has led to the front page.
+  const introduction = await visit("docs/learn/introduction.html")
+  const page = await follow(introduction.locator("a.title"))
+  const game = page.frameLocator("iframe[loading=lazy]")
+
+  // The game's button must be visible without scrolling.
+  const buttonHeight = 44
+  const buttonBottom = async () => {
+    const box = await game.locator("#controls .next").boundingBox()
+    return box ? box.y + buttonHeight : Infinity
+  }
+
+  for (const viewport of [laptop, phone]) {
     await page.setViewportSize(viewport)
-    const game = page.frameLocator("iframe[loading=lazy]")
-    await game.locator("#controls .next").waitFor()
-
-    // The game's button must be visible without scrolling.
-    const buttonHeight = 44
-    const buttonBottom = async () => {
-      const box = await game.locator("#controls .next").boundingBox()
-      return box ? box.y + buttonHeight : Infinity
-    }
     await expect.poll(buttonBottom, { timeout: hangTimeoutMs }).toBeLessThan(viewport.height)
+  }
 
-    for (const selector of ["#controls .next", ".suggested", "#controls .next"]) await game.locator(selector).click()
-    await game.locator(".missing").waitFor()
+  for (const selector of ["#controls .next", ".suggested", "#controls .next"]) await game.locator(selector).click()
+  await game.locator(".missing").waitFor()
 
-    expect(await game.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../editor/")
+  expect(await game.getByRole("link", { name: "Now build it" }).getAttribute("href")).toBe("../editor/")
 
-    await game.getByRole("link", { name: "Play level 2" }).click()
-    await page.getByRole("heading", { name: "Level 2 of" }).waitFor()
-  },
-)
+  await game.getByRole("link", { name: "Play level 2" }).click()
+  await page.getByRole("heading", { name: "Level 2 of" }).waitFor()
+})
 
 browserTest("the front page's text does not wait for the game", async () => {
   const page = await context.newPage()

@@ -60,8 +60,10 @@ async function win(page: Page, level: string, moves: readonly Move[], tapped: Se
   const firstToTap = moves.findIndex((move, i) => !tapped.has(moveTypeOf(move)) || i === moves.length - 1)
   for (const move of moves) tapped.add(moveTypeOf(move))
 
-  const opening = moves.slice(0, firstToTap)
-  await page.goto(`http://site.example/lab/play.html#${level}/${formatMoves(opening)}`)
+  if (firstToTap > 0) {
+    await page.goto(`http://site.example/lab/play.html#${level}/${formatMoves(moves.slice(0, firstToTap))}`)
+    await page.locator(`#rest details > ol > li:nth-child(${firstToTap})`).waitFor({ state: "attached" })
+  }
   await tapMoves(page, formatMoves(moves.slice(firstToTap)))
 }
 
@@ -87,7 +89,7 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
       expect(await page.evaluate(outOfSightScript("#board .row, #narration p"))).toEqual([])
 
       await page.locator("#real").tap()
-      await page.locator(".verdict.good").waitFor()
+      await page.locator("h2.good", { hasText: "Real Raft" }).waitFor()
       await waitForText(page, rule.name)
 
       expect(await page.locator("#board .violated").count()).toBe(0)
