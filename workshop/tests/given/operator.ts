@@ -15,7 +15,11 @@ import { createServer, ownCluster } from "./members.ts"
 
 /** The command that starts a server of the reference solution. Without source maps, it starts sooner. */
 export const programOf = memoize(async (project: 10 | 11): Promise<readonly string[]> => {
-  const { server } = await bundleProject(parseStage(String(project)), referenceSource, makeTempFolder("operator-program"))
+  const { server } = await bundleProject(
+    parseStage(String(project)),
+    referenceSource,
+    makeTempFolder("operator-program"),
+  )
   return server
 })
 

@@ -86,7 +86,9 @@ browserTest("a visitor goes from the front page to a finished project, and needs
   expect(await editor.verdict()).toContain("5a.1")
 })
 
-browserTest("project 7's lesson runs the simulator, opens a test in the lab, and marks what needs a terminal", async () => {
+browserTest(
+  "project 7's lesson runs the simulator, opens a test in the lab, and marks what needs a terminal",
+  async () => {
     const visitor = await newVisitor()
     await withhold(visitor, "types-worker.js")
     const editor = await EditorPage.open(visitor, `${site}editor/#7`, atExperiment("7/keep-the-vote"))
@@ -98,7 +100,8 @@ browserTest("project 7's lesson runs the simulator, opens a test in the lab, and
     await editor.press("I've done it, so show the test")
     await editor.press("See this test in the lab")
     await editor.frame("The lab").locator(".verdict-card.bad", { hasText: "7f.1" }).waitFor()
-})
+  },
+)
 
 browserTest("a failure that an earlier project causes leads to that project", async () => {
   const visitor = await newVisitor()

@@ -61,8 +61,9 @@ async function win(page: Page, level: string, moves: readonly Move[], tapped: Se
   for (const move of moves) tapped.add(moveTypeOf(move))
 
   if (firstToTap > 0) {
+    await page.locator("#undo").waitFor() // a level that is still loading would overwrite the address
     await page.goto(`http://site.example/lab/play.html#${level}/${formatMoves(moves.slice(0, firstToTap))}`)
-    await page.locator(`#rest details > ol > li:nth-child(${firstToTap})`).waitFor({ state: "attached" })
+    await page.locator("#rest details li").first().waitFor({ state: "attached" })
   }
   await tapMoves(page, formatMoves(moves.slice(firstToTap)))
 }
