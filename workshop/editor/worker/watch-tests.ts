@@ -27,7 +27,7 @@ function watch(stage: Stage): Watched {
   const options = { subject: "mine", on: "mine", effort: fullEffort } as const
   const session = new TestSession((cleanup) => cleanups.push(cleanup), stage, options)
 
-  watched = { session, spoilers: new Spoilers(session, wholeProject), cleanups }
+  watched = { session, spoilers: Spoilers.of(session, wholeProject), cleanups }
   return watched
 }
 

@@ -5,7 +5,10 @@ import { screen } from "../helpers/text.ts"
 
 /** Writes `FOLDER` for each path that `makeFolder` has returned. */
 function withoutTempFolders(text: string): string {
-  return text.replaceAll(root, "").replaceAll("\\", "/").replace(/\/?\.workshop\/trees\/[^/\s]+\/folder/g, "FOLDER")
+  return text
+    .replaceAll(root, "")
+    .replaceAll("\\", "/")
+    .replace(/\/?\.workshop\/trees\/[^/\s]+\/folder/g, "FOLDER")
 }
 
 /** Returns the message with which a function refuses its input. The test fails if it does anything else. */

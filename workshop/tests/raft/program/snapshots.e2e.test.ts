@@ -171,7 +171,9 @@ for (const { behaviour, servers, edits } of busyServers) {
 test("simulate asks for snapshots too, and a hunt's trace has them", async (context) => {
   const program = pythonAdapter(context, ...withSnapshots, savesNoCommands)
   const words = "simulate --faults nemesis --servers 3 --seed 3"
-  const trace = actionsIn(await runWithProgram(program, words, exitCodes.failure, "npx workshop lab a-snapshot-stands-for"))
+  const trace = actionsIn(
+    await runWithProgram(program, words, exitCodes.failure, "npx workshop lab a-snapshot-stands-for"),
+  )
 
   expect(trace).toContain("snapshot")
   expect(trace).toMatchSnapshot()

@@ -1,4 +1,7 @@
-/** Tests `search`, `exhaust` and `simulate`, on planted bugs and on a student's Raft. `screens.e2e.test.ts` has their wording. */
+/**
+ * Tests `search`, `exhaust` and `simulate`, on planted bugs and on a student's Raft. `screens.e2e.test.ts` has their
+ * wording.
+ */
 import { createHash } from "node:crypto"
 import { join } from "node:path"
 import { expect, onTestFinished, test, vi } from "vitest"

@@ -1,6 +1,6 @@
 /**
- * Follows students through their first days, with the real suites. `progress.slow.test.ts` has the cases that vary where
- * the tools lead them, and `screens.slow.test.ts` has the wording.
+ * Follows students through their first days, with the real suites. `progress.slow.test.ts` has the cases that vary
+ * where the tools lead them, and `screens.slow.test.ts` has the wording.
  */
 import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, renameSync, rmSync } from "node:fs"
