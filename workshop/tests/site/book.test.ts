@@ -145,15 +145,12 @@ browserTest.for([phone, laptop])(
     expect(await page.evaluate("document.querySelector('#answer-2').getAnimations({ subtree: true }).length")).toBe(0)
     expect(await picture.textContent(), "what the page has not explained yet").not.toMatch(/term|commit|AppendEntries/)
 
-    await page.locator("#picture-1 .forward").click()
     await picture.getByRole("button", { name: "Start again" }).click()
     await picture.getByRole("link").click()
     await page.locator("#cluster .in-flight", { hasText: /n1 to n3.*x=3/ }).waitFor()
 
-    // The visit has kept the answer open, and each picture at its step.
     await page.getByRole("link", { name: "Back to the text" }).click()
-    await picture.getByText("1 of 4").waitFor()
-    await page.locator("#picture-1").getByText("2 of 3").waitFor()
+    await picture.waitFor()
     await expect.poll(() => page.evaluate(outOfSightScript("#answer-2")), { timeout: hangTimeoutMs }).toEqual([])
 
     // Paper gets the still pictures.
@@ -161,6 +158,20 @@ browserTest.for([phone, laptop])(
     expect(await page.locator("#picture-1 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n1 has x=1/)
   },
 )
+
+// The answer is left at a middle step, because one that is at its first step plays again when it is unfolded.
+browserTest("a visit to the lab keeps a picture's step, and an open answer", async () => {
+  const page = await visit(introduction, { viewport: laptop })
+  await page.locator("summary").first().click()
+  await page.locator("#answer-2").getByText("4 of 4").waitFor()
+  await page.locator("#answer-2 .backward").click()
+  await page.locator("#picture-1 .forward").click()
+
+  await page.locator("#picture-1 a").click()
+  await page.getByRole("link", { name: "Back to the text" }).click()
+  await page.locator("#picture-1").getByText("2 of 3").waitFor()
+  await page.locator("#answer-2").getByText("3 of 4").waitFor()
+})
 
 browserTest(
   "in the introduction's scene, Play leads to the next note, and a message is delivered by hand",
