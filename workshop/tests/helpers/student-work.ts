@@ -43,28 +43,32 @@ export function studentFile(path: string): string {
  */
 export function solutionWithBug(id: string): ReadonlyMap<string, string> {
   const { stage, bug } = findBug(id, stages)
-  const solution = folder("solutions", stage)
-  const files = new Map<string, string>()
+  const paths = filesIn(folder("solutions", stage))
+  const files = new Map(paths.map((path) => [path.replace("solutions", "projects"), read(path)]))
 
-  for (const path of filesIn(solution)) {
-    const edits = bug.edits.filter(({ file = "index.ts" }) => path === `${solution}/${file}`)
-    files.set(path.replace("solutions", "projects"), applyEdits(read(path), edits, path))
-  }
-
-  return files
+  return withEdits(files, stage, bug.edits)
 }
 
 /** The files of one project as the student has them, with these edits. */
 export function editedStudentFiles(stage: Stage, edits: readonly Edit[]): ReadonlyMap<string, string> {
-  const projectFolder = folder("projects", stage)
-  const files = new Map([...Object.entries(readSkeletons(projectFolder)), ...writtenByStudent(stage.name)])
+  const skeletons = Object.entries(readSkeletons(folder("projects", stage)))
+  return withEdits(new Map([...skeletons, ...writtenByStudent(stage.name)]), stage, edits)
+}
+
+/** @throws Error if an edit does not fit, or names a file that is not among these */
+function withEdits(
+  files: ReadonlyMap<string, string>,
+  stage: Stage,
+  edits: readonly Edit[],
+): ReadonlyMap<string, string> {
+  const edited = new Map(files)
 
   for (const edit of edits) {
-    const path = `${projectFolder}/${edit.file ?? "index.ts"}`
-    files.set(path, applyEdits(files.get(path) ?? "", [edit], path))
+    const path = `${folder("projects", stage)}/${edit.file ?? "index.ts"}`
+    edited.set(path, applyEdits(edited.get(path) ?? "", [edit], path))
   }
 
-  return files
+  return edited
 }
 
 /** The same files for a suite to run, on the reference solutions to the earlier projects. */
