@@ -47,7 +47,7 @@ test.each<readonly [command: string, code: number, output: string]>([
   [
     "simulate --bug vote-not-saved --seconds 1 --faults none --tools reference",
     exitCodes.success,
-    "does not save its vote",
+    changedRafts().find(({ id }) => id === "vote-not-saved")?.description ?? expect.fail(),
   ],
   ["search --bug silent-to-the-past --schedules 1 --tools reference", exitCodes.success, "1 schedule"],
   ...onlyInLab.map(({ id }) => [`search --bug ${id}`, exitCodes.usageError, `npx workshop lab --bug ${id}`] as const),

@@ -49,5 +49,5 @@ test("new, renamed and deleted files are corrections; a solution is recorded onl
   expect(recorded()).toContain(`${six}/serve.ts `)
   expect(recorded()).not.toMatch(/04-the-log\/(helper|HINTS)|06-consensus\/service/)
   expect(recorded(`./${four}/helper.ts`)).toContain(`${four}/helper.ts `)
-  expect(() => recorded("README.md")).toThrow("expected a file such as")
+  expect(() => recorded("README.md")).toThrow("README.md")
 })

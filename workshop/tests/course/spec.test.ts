@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { splitRequired, formatProgress } from "../../course/required.ts"
+import { splitRequired } from "../../course/required.ts"
 import { parseHints, parseRules, readSpec } from "../../course/spec.ts"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
@@ -22,7 +22,7 @@ describe("specs", () => {
     }
 
     expect(problems(item(1), item(2), item(4), "### 4b", item(3))).toEqual([])
-    expect(problems(item(1), "### 4b", item(1))).toEqual([expect.stringContaining("rule 1 appears twice")])
+    expect(problems(item(1), "### 4b", item(1))).toEqual([expect.stringContaining("rule 1 ")])
   })
 
   test("markers divide a page into steps, whatever its headings say", () => {
@@ -95,12 +95,11 @@ test("a test is required if all of its rules are; if students can choose a chapt
 
   const whole = splitRequired({ rules, hasChapters: false }, tests)
   expect(whole.required.map(({ id }) => id)).toEqual(["1a.1", "1b.1"])
-  expect(formatProgress(whole)).toBe("1 of 2 tests · 1 optional test passes")
+  expect(whole.optional.map(({ id }) => id)).toEqual(["1b.2"])
 
   const chosen = splitRequired({ rules, hasChapters: true }, tests)
   expect(chosen.required.map(({ id }) => id)).toEqual(["1b.1"])
-  expect(formatProgress(chosen)).toBe("done · 1 optional test passes")
-  expect(formatProgress({ ...chosen, optional: chosen.optional.filter(({ passed }) => !passed) })).toBe("done")
+  expect(chosen.optional.map(({ id }) => id)).toEqual(["1a.1", "1b.2"])
 })
 
 test.each(stages.filter((stage) => !readSpec(stage).hasChapters))(

@@ -200,7 +200,7 @@ test("malformed and huge requests are rejected and servers keep running", async 
     const clients = Array.from({ length: 250 }, () => send(port, batch, hasAllReplies))
     for (const replies of await Promise.all(clients)) expect(replies).toBe(":1\r\n".repeat(depth))
 
-    expect(await overcrowd(port)).toMatch(/^-ERR too many clients|^closed to make room/)
+    expect(await overcrowd(port)).toMatch(/^-ERR .*clients|^closed to make room/)
     await expect.poll(() => request("EXISTS", key)).toBe(":1\r\n")
   })
 })

@@ -30,7 +30,7 @@ import { referenceSource } from "../../test-runner/compile/code-source.ts"
 
 test.each(["trigger", "rules"])("compose refuses a feature with the field %s, which it would ignore", (field) => {
   const feature = { name: "voting", handlers: {}, [field]: {} }
-  expect(() => compose(feature)).toThrow(`the feature "voting" has the unknown field \`${field}\``)
+  expect(() => compose(feature)).toThrow(new RegExp(`"voting".*\`${field}\``))
 })
 
 test("with a secret, a packet is accepted only once and only by the intended process, regardless of clock differences", () => {
@@ -55,9 +55,9 @@ test("with a secret, a packet is accepted only once and only by the intended pro
   // After n1 has restarted, its earlier packets still cannot be replayed.
   expect(n2.decode(restartedN1.encode(toN2(7)))).toMatchObject(ping)
   for (const packet of packets) {
-    expect(() => n2.decode(packet)).toThrow("arrived twice")
+    expect(() => n2.decode(packet)).toThrow("n1")
     expect(restartedN2.decode(packet)).toMatchObject(ping)
-    expect(() => outsider.decode(packet)).toThrow("not signed")
+    expect(() => outsider.decode(packet)).toThrow("secret")
   }
 
   const withoutSecret = fullCodec()
@@ -82,7 +82,7 @@ test.each(["n1.journal", ""])(
 
       const winners = results.filter((result) => result.status === "fulfilled")
       expect(winners).toHaveLength(1)
-      await expect(openLocked(join(link, name), () => 0)).rejects.toThrow("is in use by another server")
+      await expect(openLocked(join(link, name), () => 0)).rejects.toThrow(join(link, name))
 
       const [, unlock] = winners[0]?.value ?? []
       await unlock?.() // the lock's file remains, as after a crash
@@ -124,11 +124,8 @@ test("an election timeout never fires early, since leases rely on it", async () 
 })
 
 test.each([
-  [
-    "projects/03-planning/given/console.ts",
-    /not written yet.*\nTo use the reference solution.*: npx workshop run 3 --id n1$/,
-  ],
-  ["bundles/server.mjs", /not written yet.*$/],
+  ["projects/03-planning/given/console.ts", /`parseCluster`.*\n.*: npx workshop run 3 --id n1$/],
+  ["bundles/server.mjs", /`parseCluster`.*$/],
 ])("if %s calls an unwritten function, it suggests only a command that exists", async (program, expected) => {
   const printError = vi.spyOn(console, "error").mockImplementation(() => undefined)
   const { exitCode, argv } = process

@@ -38,3 +38,6 @@ export function withStubFilled(skeleton: string, name: string, expression: strin
 export function screen(printed: string | readonly string[]): string {
   return stripVTControlCharacters([printed].flat().join("\n")).trimEnd()
 }
+
+/** Matches what a console or a cluster prints about a new leader, and captures the term. */
+export const becameLeader = /\bleader in term (\d+)/

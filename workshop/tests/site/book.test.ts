@@ -296,7 +296,7 @@ browserTest("the editor runs its own copy of a project, and says that it leaves 
   const page = await visit("projects/04-the-log/", { viewport: laptop })
   await withhold(page, "types-worker.js")
   await page.getByRole("link", { name: "Write this project in your browser" }).click()
-  await page.getByText("It does not read or change your work in the clone.").waitFor()
+  await page.locator("#notices", { hasText: "clone" }).waitFor()
 
   // The clone has a solution to this project.
   const editor = new EditorPage(page)

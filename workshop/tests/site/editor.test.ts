@@ -28,7 +28,7 @@ const blockedStorageScript = `for (const name of ["localStorage", "sessionStorag
 browserTest("a visitor goes from the front page to a finished project, and needs no network on the way", async () => {
   const page = await (await newVisitor()).newPage()
   await page.goto(site)
-  await page.getByRole("link", { name: "Write Raft in your browser", exact: true }).first().click()
+  await page.locator(".editor-link a:visible").click()
 
   const editor = new EditorPage(page)
   expect(await editor.verdict()).toMatch(/^0 of \d+[^]*4a\.1[^]*lastIndex[^]*rule 1/)
@@ -94,7 +94,7 @@ browserTest(
     const editor = await EditorPage.open(visitor, `${site}editor/#7`, atExperiment("7/keep-the-vote"))
 
     expect(await editor.runCommand("Run simulation (faults: none)")).toMatch(/^✘ [^]*\d+ elections/)
-    await editor.frame("The lesson").getByText("This needs a terminal.").first().waitFor()
+    await editor.frame("The lesson").locator(".needs-terminal:visible").first().waitFor()
 
     await editor.press("Tests")
     await editor.press("I've done it, so show the test")
@@ -126,14 +126,14 @@ browserTest("after an interrupted download and with a full storage, bad code get
   const { page } = editor
 
   await editor.write(withLine("throw new Error('typed here')"))
-  await page.getByRole("alert").getByText("can't store your work").waitFor()
+  await page.getByRole("alert").locator(".bad", { hasText: "storage" }).waitFor()
 
   const progress = page.locator("#tests", { hasText: /[1-9]\d? %/ })
   await progress.getByText(describeProblem(new TypeError("Failed to fetch"))).waitFor()
 
   await page.locator(".cm-line").getByText("export", { exact: true }).first().click()
   await page.keyboard.press("F12")
-  await page.getByText("TypeScript is still loading").waitFor()
+  await page.locator(".description", { hasText: "loading" }).waitFor()
 
   await visitor.unroute(interrupted)
   await editor.frame("The lesson").getByRole("button", { name: "Show the tests" }).waitFor()
@@ -162,7 +162,7 @@ browserTest("after an interrupted download and with a full storage, bad code get
   // A search stays responsive, although the code prints a million lines.
   await editor.write(withLine("for (let i = 0; i < 999; i++) console.log(log)", firstAttempt))
   expect(await editor.runCommand("Run search")).toContain(countedCopies)
-  expect(await page.locator("#console details").first().textContent()).toMatch(/^Search[^]*is left out/)
+  expect(await page.locator("#console details").first().textContent()).toMatch(/^Search[^]*left out/)
 
   // Each iteration is slower than the last, so only the clock can stop this loop. That decides nothing.
   await editor.write(withLine("for (let all = [log]; ; ) all = [...all, log]"))
@@ -234,7 +234,7 @@ describe("work is never lost", () => {
     const editor = await EditorPage.open(visitor, `${site}editor/#4`)
 
     await editor.write(withLine("throw new Error('typed here')"))
-    await editor.page.getByRole("alert").getByText("can't store your work").waitFor()
+    await editor.page.getByRole("alert").locator(".bad", { hasText: "storage" }).waitFor()
     expect(await editor.verdict()).toContain("typed here")
     await editor.frame("The lesson").getByRole("button", { name: "Run search" }).first().waitFor()
   })

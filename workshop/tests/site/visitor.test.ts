@@ -26,8 +26,8 @@ browserTest("on every screen, the front page begins with a course and the editor
   for (const viewport of [smallPhone, phone, laptop]) {
     await page.setViewportSize(viewport)
 
-    expect(await page.locator("#lead").innerText()).toMatch(/free course you implement Raft.*introduction/)
-    expect(await page.locator(".editor-link a:visible").innerText()).toBe("Write Raft in your browser")
+    expect(await page.locator("#lead").innerText()).toMatch(/course.* Raft.*introduction/)
+    expect(await page.locator(".editor-link a:visible").getAttribute("href")).toMatch(/editor\/$/)
     await expect
       .poll(() => page.evaluate(outOfSightScript("#lead, .editor-link")), { timeout: hangTimeoutMs })
       .toEqual([])
@@ -45,7 +45,7 @@ test.for(["index.html", introduction])("%s has no command for what is one click 
 })
 
 test("the introduction's last section offers the editor before the terminal", async () => {
-  expect(await mainTextOf(introduction)).toMatch(/Where to go from here.*Write Raft in your browser.*npm start/s)
+  expect(await mainTextOf(introduction)).toMatch(/Where to go from here.*browser.*npm start/s)
 })
 
 const pagesWithNavigation = [

@@ -3,8 +3,8 @@ import { expect, test } from "vitest"
 import { withIncludedSections } from "../../teach/slides/included-sections.ts"
 
 test.for([
-  { anchor: "#nowhere", message: "no such ## heading" },
-  { anchor: "#what-you-hand-in", message: "begin each fold" },
+  { anchor: "#nowhere", message: /#nowhere.*##/ },
+  { anchor: "#what-you-hand-in", message: /#what-you-hand-in.*fold/ },
 ])("including $anchor is an error", ({ anchor, message }) => {
   const slide = `[A section](in-a-course.md${anchor} "include")`
   expect(() => withIncludedSections(slide, "docs/learn")).toThrow(message)

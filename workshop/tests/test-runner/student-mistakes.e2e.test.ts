@@ -63,25 +63,25 @@ const lastIndexBody = "  return log.base.index + log.entries.length\n"
 const logWith = (find: string, replace: string): CodeSource => editedStudentWork(logStage, [{ find, replace }])
 
 test.concurrent.each([
-  ["for (;;) void log", "`lastIndex` did not return within the time limit for infinite loops"],
-  ["process.exit(0)", "`lastIndex` tried to exit the process"],
-  ['process.kill(process.pid, "SIGKILL")', "the process died while it was running your code"],
+  ["for (;;) void log", "cpu-timeout"],
+  ["process.exit(0)", "threw"],
+  ['process.kill(process.pid, "SIGKILL")', "crashed"],
   // Test 4a.4 calls `entries`. It was not the first test in the process that died, so it runs again.
-  ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "expected 5, got 7"],
-])("%s: only the tests that call the function fail", async (code, message) => {
+  ['Array.prototype.entries = () => process.kill(process.pid, "SIGKILL"); return 7', "wrong-result"],
+])("%s: only the tests that call the function fail", async (code, kind) => {
   const tests = await runTests(["4a.3", "4a.4"], logWith(lastIndexBody, code))
-  expect(tests.map(({ failure }) => failure?.summary)).toEqual([message, undefined])
+  expect(tests.map(({ failure }) => failure?.kind)).toEqual([kind, undefined])
 })
 
 /** Throws a value that cannot be examined, not even by `instanceof`. */
 const throwsIndescribable = "const bad = new Proxy({}, { getPrototypeOf() { throw bad } }); throw bad\n"
 
 test.concurrent.each([
-  { find: lastIndexBody, message: "the suite could not describe why" },
-  { find: "export function lastIndex(", message: "your files do not load" },
-])("a test gets a result even if describing its failure throws: $message", async ({ find, message }) => {
+  { find: lastIndexBody, kind: "harness" },
+  { find: "export function lastIndex(", kind: "load" },
+])("a test gets a result even if describing its failure throws: $kind", async ({ find, kind }) => {
   const [test] = await runTests(["4a.3"], logWith(find, throwsIndescribable + find))
-  expect(test?.failure?.summary).toContain(message)
+  expect(test?.failure?.kind).toBe(kind)
 })
 
 test("a process in which a project left a timer is not reused for the next project", async () => {
@@ -93,7 +93,7 @@ test("a process in which a project left a timer is not reused for the next proje
   const first = await runTests(["4a.3"], logWith(lastIndexBody, replace), freshRunner)
   const next = await runTests(["4a.4"], editedStudentWork(logStage, []), freshRunner)
 
-  expect(first.map(({ failure }) => failure?.summary)).toEqual(["expected 5, got 7"])
+  expect(first.map(({ failure }) => failure?.got)).toEqual(["7"])
   expect(next.map(({ failure }) => failure?.summary)).toEqual([undefined])
 })
 

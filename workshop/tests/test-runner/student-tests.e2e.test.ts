@@ -27,7 +27,7 @@ test("the tests on the pages pass, a wrong one fails in its line, and a mock is 
   expect(code).toBe(1)
   expect(out).toMatch(/Test Files +3 failed \| 2 passed \(5\)/)
   expect(err).toContain("projects/04-the-log/wrong.test.ts:2")
-  expect(err).toMatch(/vi\.mock does not work.*\n.*mock\.test\.ts:2/)
+  expect(err).toMatch(/vi\.mock .*\n.*mock\.test\.ts:2/)
   expect(err).toContain("`startService`")
 })
 

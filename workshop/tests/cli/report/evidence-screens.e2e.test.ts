@@ -130,6 +130,14 @@ test("an infinite loop has its scenario and its line, although the function that
   expect(named).toContain("while (next < 1)")
 })
 
+test.each([
+  ["tries to exit", "process.exit(0)"],
+  ["kills its process", 'process.kill(process.pid, "SIGKILL")'],
+])("a function that %s", async (_, replace) => {
+  const { first } = await failureOf(["4a.3"], { find: "  return log.base.index + log.entries.length\n", replace })
+  expect(first.failure?.summary).toMatchSnapshot()
+})
+
 test("an error whose message is JSON shows more than its opening bracket", async () => {
   const mistake = { file: "machine.ts", find: "requestSchema.safeParse(json)", replace: "requestSchema.parse(null)" }
   const { evidence } = await failureOf(["10a.1"], mistake)

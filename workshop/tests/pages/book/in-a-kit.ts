@@ -83,11 +83,14 @@ async function browse(address: string): Promise<void> {
   await page.locator("a.result[href*=introduction]").first().click()
 
   await page.locator("#picture-2 a").click()
-  await page.getByText("Does n3 accept n1's message?").waitFor()
+  await page.locator("#verdict", { hasText: /n3.* n1.*\?/ }).waitFor()
   expect(await page.locator("#site-links a").allTextContents()).not.toContain("Editor")
 
   await page.goto(`${address}lab/`)
   await page.getByText(/04-the-log.index.ts:1/).waitFor()
   await page.getByRole("button", { name: "Use the reference Raft" }).click()
-  await page.getByText("x=1 is committed").first().waitFor()
+  await page
+    .getByText(/x=1.* committed/)
+    .first()
+    .waitFor()
 }

@@ -35,18 +35,18 @@ describe("an answer that breaks a Raft", () => {
     {
       answer: "write to n1; n1 copies to n2; elect n3 with n2 n4",
       points: 2,
-      reason: /^Move 3, “elect n3 with n2 n4”.* n2 refuses to vote.* With “elect n3 with n5 n4”/,
+      reason: / 3, “elect n3 with n2 n4”.* n2 .*“elect n3 with n5 n4”/,
     },
     {
       answer: "write to n1; n4 copies to n2; elect n3 with n4 n5",
       points: 1,
-      reason: /^Move 2, .* n4 is not a leader. With “n1 copies to n2”/,
+      reason: / 2, “n4 copies to n2”.* n4 .*“n1 copies to n2”/,
     },
-    { answer: "write to n1; n1 copies to n7", points: 1, reason: /There are only the servers/ },
+    { answer: "write to n1; n1 copies to n7", points: 1, reason: / 2, “n1 copies to n7”.* n5/ },
     {
       answer: `n2 sleeps; ${solution}`,
       points: 0,
-      reason: /^Move 1, “n2 sleeps”, is not on the sheet of moves. Without it, the answer wins/,
+      reason: / 1, “n2 sleeps”/,
     },
   ])("$answer earns $points, and a person is told why it stops", ({ answer, points, reason }) => {
     expect(grade(answer)).toMatchObject({ points, reviewNotes: [expect.stringMatching(reason)] })
@@ -58,7 +58,7 @@ describe("an answer that breaks a Raft", () => {
     ["n3 crashes", "restart n3"],
     ["make n2 the leader", "elect n2 with …"],
   ])("%j cannot be read, and %j is suggested", (answer, suggestion) => {
-    expect(grade(answer).remarks.at(-1)?.text).toContain(`Did you mean “${suggestion}”?`)
+    expect(grade(answer).remarks.at(-1)?.text).toContain(`“${suggestion}”`)
   })
 
   test("an endless answer is not replayed, and a person is told", () => {
@@ -72,7 +72,7 @@ describe("an answer that breaks a Raft", () => {
 
     expect(gradeAfter("n1 copies to n2 n3").points).toBe(8)
     expect(gradeAfter("n1 copies to n2 n3 n4")).toMatchObject({ points: 3, reviewNotes: [] })
-    expect(gradeAfter("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toContain("took 6 moves, and the limit is 5")
+    expect(gradeAfter("n1 copies to n2 n3 n4").remarks.at(-1)?.text).toMatch(/\b6\b.*\b5\b/)
     expect(grade(`n1 copies to n2 n3 n4 n5; ${solution}`).points).toBe(8)
   })
 
@@ -85,7 +85,7 @@ describe("an answer that breaks a Raft", () => {
     "write to n1 -> copy n1 to n2",
     `(${solution})`,
   ])("%j may mean something else, so a person is told", (answer) => {
-    expect(grade(answer).reviewNotes).toEqual([expect.stringContaining("was read as")])
+    expect(grade(answer).reviewNotes).toHaveLength(1)
   })
 
   test.each([
@@ -148,15 +148,12 @@ describe("who can win, and what is safe", () => {
     expect(grade("N3, 2 and n1", "h4 CF (K loses)")).toMatchObject({ points: 6, reviewNotes: [] })
     expect(grade("n1 n2", "C F H K")).toMatchObject({
       points: 2,
-      remarks: [
-        { text: expect.stringMatching(/n3 can win/) },
-        { text: expect.stringMatching(/K can be lost: n1 does not have it/) },
-      ],
+      remarks: [{ text: expect.stringMatching(/\bn3\b/) }, { text: expect.stringMatching(/\bK\b.* n1\b/) }],
     })
     expect(grade("n1", "")).toMatchObject({ points: 0, reviewNotes: [] })
     expect(grade("n1 n2 n3", "all")).toMatchObject({
       points: 3,
-      reviewNotes: [expect.stringContaining("“all” cannot be read")],
+      reviewNotes: [expect.stringContaining("“all”")],
     })
   })
 

@@ -13,6 +13,7 @@ import { puzzleOf } from "../../../pages/game/next-move.ts"
 import { offeredMoves } from "../../../pages/game/offers.ts"
 import { play, playAll } from "../../../pages/game/play.ts"
 import type { GameState } from "../../../pages/game/game-state.ts"
+import { describeMoveFailure } from "../../../pages/game/sentences.ts"
 import { solve } from "../../../pages/game/solve.ts"
 import { sentencesIn } from "../../../pages/game/narration.ts"
 import { replayOnRaft } from "../../../pages/game/trial.ts"
@@ -69,8 +70,7 @@ describe.each(levels.filter(({ solution }) => solution !== null))("$id", (level)
       expect(offeredMoves(before, level.moveTypes).map(formatMove)).toContain(move)
     }
 
-    const sentences = narrations.flatMap(sentencesIn).map(({ text }) => text)
-    expect(sentences).toContainEqual(expect.stringMatching(/^The flaw shows here\./))
+    expect(narrations.flatMap(sentencesIn).map(({ kind }) => kind)).toContain("flaw")
   })
 
   test("there is no shorter win", async () => {
@@ -160,7 +160,7 @@ test("an address cannot use a move that the level does not offer, but may name v
     return refused && sentencesIn(refused)[0]?.text
   }
 
-  const refusal = "This level does not have that move."
+  const refusal = describeMoveFailure({ kind: "not in this level" }, (await gameOf(levelOf("old-news"), "")).gameState)
   expect(await outcome("hasty-promise", "restart n1")).toBe(refusal)
   expect(await outcome("hasty-promise", "elect n2 with n1 n3")).toBe(refusal)
   expect(await outcome("old-news", "read from n1 with n2 n3")).toBe(refusal)
@@ -198,9 +198,9 @@ describe("the written form", () => {
   })
 
   test.each(["elect n1", "n1 copies n2", "write to n10", "n1 asks n2, hold", "read from n1 with", "?"])(
-    "the error for %j quotes it, and gives an example",
+    "the error for %j quotes it",
     (text) => {
-      expect(() => parseMoves(`deliver; ${text} ; nonsense`)).toThrow(`“${text}” is not a move. Expected one such as`)
+      expect(() => parseMoves(`deliver; ${text} ; nonsense`)).toThrow(`“${text}”`)
     },
   )
 })

@@ -44,6 +44,9 @@ const open = (hash: string, options: BrowserContextOptions = {}): Promise<Page> 
 const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
   page.getByText(text).filter({ visible: true }).first().waitFor()
 
+const waitForLeader = (page: Page, id: string): Promise<void> =>
+  page.locator("#controls", { hasText: new RegExp(`${id} .*leader`) }).waitFor()
+
 /** Taps the server of each move, and then the move. */
 async function tapMoves(page: Page, moves: string): Promise<void> {
   for (const move of parseMoves(moves)) {
@@ -101,7 +104,7 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
     await page.locator("#onward").tap()
   }
 
-  await waitForText(page, `You have won all ${levels.length} levels, with ${levels.length} stars`)
+  await waitForText(page, new RegExp(`${levels.length} levels.* ${levels.length} stars`))
 
   await page.getByRole("button", { name: "Now build it" }).tap()
   await waitForText(page, /npm ci\s+npm start/)
@@ -126,18 +129,20 @@ const recordFlightsScript = `window.flights = []
     })
   }).observe(document.getElementById("board"), { childList: true, subtree: true })`
 
+const namesInOrder = (...names: readonly string[]): unknown => expect.stringMatching(names.join("\\b.*\\b"))
+
 browserTest.for([phone, laptop])(
   "at $width pixels, a vote covers no server, and is not told early",
   async (viewport) => {
     const page = await open("#vote-often/n1-times-out", { viewport, reducedMotion: "no-preference" })
     await page.evaluate(recordFlightsScript)
     await tapMoves(page, "n1 asks n2")
-    await waitForText(page, "n1 is a leader now")
+    await waitForLeader(page, "n1")
 
     const controls: unknown = expect.not.stringContaining("lead")
     expect(await page.evaluate("flights")).toEqual([
-      { label: "From n1 to n2, on its way: “Vote for me?”.", covered: 0, controls },
-      { label: "From n2 to n1, on its way: “Yes”.", covered: 0, controls },
+      { label: namesInOrder("n1", "n2"), covered: 0, controls },
+      { label: namesInOrder("n2", "n1"), covered: 0, controls },
     ])
   },
 )
@@ -149,7 +154,7 @@ browserTest("on a phone, Time out stays under the finger when more moves appear"
   const place = await timeOut.boundingBox()
 
   await timeOut.tap()
-  await waitForText(page, "Ask for the vote of")
+  await page.locator("#move-n1-asks-n2").waitFor()
   expect(await timeOut.boundingBox()).toEqual(place)
 })
 
@@ -163,11 +168,11 @@ browserTest("a level can be won by keyboard, and its messages travel", async () 
   await page.keyboard.press("1")
   await waitForFocus("move-write-to-n1")
   await page.keyboard.press("Enter")
-  await waitForText(page, "was told “saved” for A")
+  await waitForText(page, /“saved”.* A$/)
 
   expect(await page.evaluate("flights")).toMatchObject([
-    { label: "From client to n1, on its way: “Write A”." },
-    { label: "From n1 to client, on its way: “Saved: A”." },
+    { label: namesInOrder("client", "n1", "A") },
+    { label: namesInOrder("n1", "client", "A") },
   ])
 
   await page.keyboard.press("2")
@@ -179,7 +184,7 @@ browserTest("a level can be won by keyboard, and its messages travel", async () 
 
 browserTest("a move leaves the focus and an open list alone, unless the button with the focus goes away", async () => {
   const page = await open("#vote-often/n1-times-out", { hasTouch: false })
-  await page.getByText("All moves, messages and notes").click()
+  await page.locator("#rest summary").click()
   await page.locator("#server-n1").click()
 
   await page.locator("#move-n1-times-out").press("Enter")
@@ -188,7 +193,7 @@ browserTest("a move leaves the focus and an open list alone, unless the button w
 
   // n1 wins, so this button goes away, and no action is highlighted.
   await page.locator("#move-n1-asks-n2").press("Enter")
-  await waitForText(page, "n1 is a leader now")
+  await waitForLeader(page, "n1")
   expect(await page.evaluate("document.activeElement.id")).toBe("controls")
 })
 
@@ -199,7 +204,7 @@ browserTest("the second click of a double click makes no move whose button has o
   await page.locator("#move-n1-asks-n2").dispatchEvent("click", { detail: 2 })
   await page.locator("#move-n1-asks-n3").click()
 
-  await waitForText(page, "n1 is a leader now")
+  await waitForLeader(page, "n1")
   expect(new URL(page.url()).hash).toBe("#vote-often/n1-times-out+n1-times-out+n1-asks-n3")
 })
 
@@ -211,12 +216,12 @@ browserTest(
     await page.reload()
     await tapMoves(page, "elect n3 with n2")
     await page.reload()
-    await waitForText(page, "You broke it.")
+    await page.locator("#narration h2", { hasText: "★" }).waitFor()
 
     expect(page.url()).not.toContain("elect")
 
     const friend = await open(new URL(page.url()).hash)
-    await waitForText(friend, "somebody has won this level in 3 moves")
+    await friend.locator(".banner", { hasText: "3 moves" }).waitFor()
     await friend.reload()
     await friend.locator("#reveal").waitFor()
 
@@ -237,10 +242,10 @@ browserTest(
   "a wrong claim costs the star, hints end in the next move, and a damaged link still opens its level",
   async () => {
     const page = await open("#yes-to-what/nonsense")
-    await waitForText(page, "“nonsense” is not a move")
+    await waitForText(page, "“nonsense”")
     await page.locator("#claim").tap()
     await page.locator("#claim-0").tap()
-    await waitForText(page, "costs this level's star")
+    await page.locator("#narration .failure", { hasText: "star" }).waitFor()
 
     for (const n of [1, 2, 3]) {
       await page.locator("#hint").tap()
@@ -249,11 +254,11 @@ browserTest(
 
     for (const left of [4, 3, 2, 1]) {
       await page.locator("#hint").tap()
-      await waitForText(page, left === 1 ? "It wins." : `in ${left} moves`)
+      await page.locator(".hint", left === 1 ? { hasNotText: / \d moves|…/ } : { hasText: `${left} moves` }).waitFor()
       await page.locator("#controls .next").tap()
     }
 
-    await waitForText(page, "No star")
+    await page.locator("#narration h2 small", { hasNotText: "★" }).waitFor()
   },
 )
 
@@ -269,20 +274,20 @@ browserTest("the screens are accessible in both themes", async () => {
   }
 
   const screens = [
-    ["levels", "Late messages"],
-    ["guide/4", "n2 refuses"],
-    ["late-post/write-to-n1+n1-copies-to-n2-hold-request", "You hold back"],
-    ["1/write-to-n1+elect-n2-with-n3", "A challenge"],
+    ["levels", "a[href='#late-post']"],
+    ["guide/4", "#narration p"],
+    ["late-post/write-to-n1+n1-copies-to-n2-hold-request", "#rest details"],
+    ["1/write-to-n1+elect-n2-with-n3", ".banner"],
   ] as const
 
-  for (const [hash, text] of screens) {
+  for (const [hash, selector] of screens) {
     await page.goto(`http://site.example/lab/play.html#${hash}`)
-    await waitForText(page, text)
+    await page.locator(selector).first().waitFor()
     await expectAccessible()
   }
 
   await page.locator("#reveal").tap()
-  await waitForText(page, "Their solution")
+  await page.locator("#narration .rule").waitFor()
   await expectAccessible()
 })
 
@@ -304,7 +309,7 @@ browserTest.for([phone, laptop])(
       expect(await placeOfUndo()).toEqual(firstPlace)
     }
 
-    await waitForText(page, "You broke it.")
+    await page.locator("#narration h2", { hasText: "★" }).waitFor()
     expect(await placeOfUndo()).toEqual(firstPlace)
   },
 )

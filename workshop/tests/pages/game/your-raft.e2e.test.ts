@@ -67,7 +67,7 @@ test("a student wins a level, and its verdict follows their code: unwritten, rig
     return judge()
   }
 
-  expect(await judgeWith("undefined")).toMatch(/^breaks: .*move 6: n1 and n2 .*term 2/)
+  expect(await judgeWith("undefined")).toMatch(/^breaks: .*move 6\b.* n1 .* n2 .*term 2/)
   expect(await judgeWith(`(() => { throw new Error("oops") })()`)).toMatch(/^breaks: .* n1 .*oops/)
   expect(await judgeWith("(() => { for (;;); })()")).toMatch(/^breaks: .*time limit/)
 })

@@ -184,7 +184,7 @@ test("only new actions are computed; impossible actions and invalid results are 
 
   const malformed = { ...raft, step: (node: RaftNode) => ({ state: node }) } as unknown as typeof raft
   const [stepRecord] = new SceneReplayer(testing, withFrozenInput(malformed)).play(3, parseActions("t1"))
-  expect(stepRecord?.broken?.what).toContain("must return { state, effects, because }")
+  expect(stepRecord?.broken?.what).toContain("{ state, effects, because }")
 })
 
 test("while a server is stopped or cut off, its messages are lost, and a stopped server takes no step", () => {

@@ -111,12 +111,9 @@ browserTest(
 
     const page = await open(await startLab("scene.json"))
     await verdict(page, /step 18.*project 6, rule 9.*n3.*x=1.*step 21.*Leader Completeness/)
-    await currentStep(
-      page,
-      /\w projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*Count copies only/,
-    )
+    await currentStep(page, /\w projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*term/)
     await currentStep(page, /project 6 projects.06-consensus.commitment.ts/)
-    await page.getByRole("img", { name: "From n2 to n3, delivered: “I have it, up to entry 1" }).waitFor()
+    await page.getByRole("img", { name: /n2 to n3.*entry 1/ }).waitFor()
     expect(await accessibilityProblems(page)).toEqual([])
 
     await branchInThePast(page)
@@ -150,10 +147,10 @@ async function branchInThePast(page: Page): Promise<void> {
 
   await press(page, /^5–7 n1/)
   await press(page, /^6 n2/)
-  await currentStep(page, "n1's log is just as up to date")
+  await currentStep(page, /n2.* n1.*up to date/)
 
   await press(page, "Lose the message instead")
-  await currentStep(page, "n1's RequestVote to n2 is lost")
+  await currentStep(page, /n1.*RequestVote.* n2.*lost/)
   await page.reload()
   await waitForText(page, "step 6 of 6")
 
@@ -190,7 +187,7 @@ browserTest("a student's Raft commits without a click, fails over after one, and
   await page.getByRole("img", { name: "n1, leader" }).waitFor()
   await page.emulateMedia({ reducedMotion: "reduce" })
   await idle(page)
-  await waitForText(page, "x=1 is committed")
+  await waitForText(page, /x=1.* committed/)
 
   await press(page, "Stop n1")
   await page.getByRole("img", { name: "n2, leader" }).waitFor()
@@ -272,7 +269,7 @@ browserTest(
     expect(await page.locator("main").innerText()).not.toMatch(/mistake|violation|term 5/)
 
     await press(page, "Yes")
-    await verdict(page, "Does n2 vote for n5?")
+    await verdict(page, /n2.* n5\?/)
     await press(page, "No")
     await currentStep(page, /Not so.*n2 votes for n5/)
 
@@ -281,7 +278,7 @@ browserTest(
 
     await page.selectOption("#raft", "reference")
     await card(page, "doubtful", "step 39")
-    await currentStep(page, "A leader counts only the copies of entries from its own term")
+    await currentStep(page, /copies.*own term/)
   },
 )
 
@@ -289,7 +286,7 @@ browserTest("a visitor goes from scene to scene, in the theme that they have cho
   const page = await openOnSite("#scene=figure-7", { viewport: phone, colorScheme: "light" })
   await page.evaluate('localStorage.setItem("vitepress-theme-appearance", "dark")')
   await page.reload()
-  await currentStep(page, "Figure 7 of the paper")
+  await currentStep(page, "Figure 7")
   expect(await page.evaluate("document.documentElement.style.colorScheme")).toBe("dark")
 
   // On a phone and in half a window, the note is in sight below seven servers.
@@ -328,7 +325,7 @@ browserTest("readers can act by hand, and predict each reply", async () => {
   await press(page, "2 in flight")
   await press(page, "Deliver: RequestVote from n3 to n2")
 
-  await verdict(page, "Does n2 vote for n3?")
+  await verdict(page, /n2.* n3\?/)
   await press(page, "Yes")
   await currentStep(page, /You were right.*n2 votes for n3/)
   await waitForText(page, "step 2 of 2")
@@ -342,7 +339,7 @@ browserTest(
     const page = await open(await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates"))
     await idle(page)
     await waitForText(page, /the program python3/)
-    await waitForText(page, "x=1 is committed")
+    await waitForText(page, /x=1.* committed/)
 
     await page.keyboard.press("Home")
     await page.keyboard.press("ArrowRight")

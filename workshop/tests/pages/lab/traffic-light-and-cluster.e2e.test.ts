@@ -32,11 +32,11 @@ async function openLab(...options: readonly string[]): Promise<Page> {
 
 browserTest("on the built site, the traffic light leads to the accident of a planted bug", async () => {
   const page = await openFile(browser, await staticCrossingFiles(), "traffic-light.html", {})
-  await page.getByText("All 160 states were visited").waitFor()
+  await page.locator(".note", { hasText: "160 states" }).waitFor()
 
   await page.selectOption("#whose", { index: 1 })
   await page.getByRole("button", { name: "go there" }).click()
-  await page.getByText("now neither is red").waitFor()
+  await page.locator("li .bad").waitFor()
   expect(await accessibilityProblems(page)).toEqual([])
 })
 
@@ -65,8 +65,8 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
   await page.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
 
   await page.getByRole("button", { name: "stop the clients" }).click()
-  await page.getByText("All operations are linearizable").waitFor()
-  expect(await page.locator("#board .text-row").innerText()).toContain("all are checked")
+  await page.locator(".note", { hasText: "linearizable" }).waitFor()
+  expect(await page.locator("#board .text-row").innerText()).not.toMatch(/so far/)
   await page.getByRole("button", { name: "Start the clients again" }).click()
   await page.getByText(/\d are checked so far/).waitFor()
 
@@ -94,6 +94,6 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
 
   await page.getByRole("button", { name: "heal all" }).click()
   await page.getByRole("button", { name: "stop the clients" }).click()
-  await page.getByText("This must never happen").waitFor()
+  await page.locator("b.bad + pre").waitFor()
   await page.locator("#board .text-row.bad").waitFor()
 })

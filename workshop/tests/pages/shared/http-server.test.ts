@@ -29,12 +29,12 @@ describe("a page behind a forwarded port", () => {
     [{}, { host: "localhost:9000", origin: "http://localhost:9000" }, "the page"],
     [{}, { host: "lab.example" }, "--allow-host lab.example"],
     [{}, { host: "localhost:8020", origin: "https://lab.example" }, "--allow-host lab.example"],
-    [{}, { host: "localhost:8020", origin: "http://localhost:3000" }, "own page"],
-    [{}, { host: "localhost:8020", origin: "null" }, "own page"],
+    [{}, { host: "localhost:8020", origin: "http://localhost:3000" }, "http://localhost:3000"],
+    [{}, { host: "localhost:8020", origin: "null" }, "--allow-host null"],
     [allowed, { host: "lab.example", origin: "https://lab.example" }, "the page"],
     [allowed, { host: "localhost:8020", origin: "https://lab.example" }, "the page"],
-    [allowed, { host: "lab.example", origin: "https://elsewhere.example" }, "own page"],
-    [allowed, { host: "lab.example.elsewhere.example" }, "not served as"],
+    [allowed, { host: "lab.example", origin: "https://elsewhere.example" }, "--allow-host elsewhere.example"],
+    [allowed, { host: "lab.example.elsewhere.example" }, "--allow-host lab.example.elsewhere.example"],
   ])("with %j, %j gets %j", async (listenOptions, headers, reply) => {
     expect(await fetchPage(listenOptions, headers)).toContain(reply)
   })

@@ -38,12 +38,12 @@ test.each([3, 5])("no message moves any of %i servers", (servers) => {
   expect(layOut(servers, ...messages)).toMatchObject({ gap, height })
 })
 
-test("a heartbeat says in words what it is", () => {
+test("a heartbeat names the entry that it checks", () => {
   const { drawing } = layOut(3, {
     ...message("n1", "n2"),
     carries: { prevIndex: 2, prevTerm: 1, entries: [] },
   })
-  expect(drawing).toMatch(/Hello.*prev: entry 2, term 1/)
+  expect(drawing).toMatch(/entry 2, term 1/)
 })
 
 test("a bubble names its sender if it lies beside another server", () => {

@@ -9,7 +9,7 @@ import { withoutOperatorAdvice } from "../../../raft/cluster/student-data.ts"
 import { Clone, Terminal } from "../../helpers/clone.ts"
 import { freeClusterPort } from "../../helpers/cluster-port.ts"
 import { studentFile } from "../../helpers/student-work.ts"
-import { replaced } from "../../helpers/text.ts"
+import { becameLeader, replaced } from "../../helpers/text.ts"
 
 const clone = new Clone()
 const storage = "projects/11-the-rest-of-raft/storage.ts"
@@ -47,7 +47,7 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
     return output
   }
 
-  const untilLeaderOrAdvice = /^([^]*(leader in term \d+|--fresh))/
+  const untilLeaderOrAdvice = new RegExp(`^([^]*(${becameLeader.source}|--fresh))`)
   clone.write(storage, storageWith(throwing))
   const failed = await run(untilLeaderOrAdvice)
 
@@ -56,10 +56,13 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
 
   // A server that has no data wins term 2. With its data, it would go on to a later term.
   clone.write(storage, storageWith(ownFormat))
-  expect(await run(untilLeaderOrAdvice)).toMatch(/leader in term 2/)
-  expect(await run(untilLeaderOrAdvice, "--subject", "reference")).toMatch(/leader in term 2/)
-  expect(await run(untilLeaderOrAdvice)).toMatch(/leader in term 2/)
-  expect(await run(/^([^]*leader in term \d+)/)).not.toMatch(/leader in term 2/)
+  const termOfLeader = async (...more: readonly string[]) =>
+    Number(becameLeader.exec(await run(untilLeaderOrAdvice, ...more))?.[1])
+
+  expect(await termOfLeader()).toBe(2)
+  expect(await termOfLeader("--subject", "reference")).toBe(2)
+  expect(await termOfLeader()).toBe(2)
+  expect(await termOfLeader()).toBeGreaterThan(2)
 })
 
 test("if `run` cannot use data that other code wrote, it says so, and deletes nothing", async () => {
@@ -77,7 +80,7 @@ test("if `run` cannot use data that other code wrote, it says so, and deletes no
   await runReference("--new")
   clone.write(storage, storageWith(ownFormat))
 
-  await clone.expectFailure(words.join(" "), /unknown file.*were created by other code/)
+  await clone.expectFailure(words.join(" "), /unknown file.* n1 .*--new .*--data/)
 
   await runReference()
 })

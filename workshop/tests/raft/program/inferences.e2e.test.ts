@@ -56,68 +56,60 @@ const votes = (vote: string): Step => ["n1", { term: 2, vote }]
 const goesStale: Step = ["n2", { stale: true }]
 const rivals = [leads("n1", 1), leads("n2", 2)]
 
-const passesWithUnknownSnapshotTerm = /^No property.*\| +\(\?\)/s
-const passesWithStepLeftOut = /^No property.*as if this had not/s
-
-const cases: readonly { behaviour: string; trace: RegExp; steps: readonly Step[] }[] = [
+const cases: readonly { behaviour: string; property?: string; steps: readonly Step[] }[] = [
   {
     behaviour: "replaces, commits and compacts an entry",
-    trace: passesWithUnknownSnapshotTerm,
     steps: [...rivals, compacts("n1", 2), commits("n2", 2)],
   },
   {
     behaviour: "also moves on to a term without a leader",
-    trace: passesWithStepLeftOut,
     steps: [...rivals, compacts("n1", 3)],
   },
   {
     behaviour: "compacts what a hidden leader may have sent",
-    trace: /^No property.*when last seen/s,
     steps: [goesStale, compacts("n1", 2)],
   },
   {
     behaviour: "commits what a hidden follower may have",
-    trace: /^No property/,
     steps: [goesStale, ["n1", { role: "leader", term: 1, log: [[1, null]], commit: 1 }]],
   },
   {
     behaviour: "compacts what nobody can have sent",
-    trace: /no server has committed entry 1/,
+    property: "A snapshot stands for",
     steps: [compacts("n1", 2)],
   },
   {
     behaviour: "restores what a hidden leader may have sent",
-    trace: /^No property/,
     steps: [goesStale, ["n1", { apply: [{ index: 1, commands: [] }] }]],
   },
   {
     behaviour: "learns of a commit before it replaces its entry",
-    trace: /^No property/,
     steps: [...rivals, commits("n3", 2), ["n1", { term: 2, log: [[1, null]], commit: 2 }]],
   },
   {
     behaviour: "moves its vote to the winner, in a later call",
-    trace: /^No property/,
     steps: [votes("n3"), leads("n2", 2), votes("n2")],
   },
   {
     behaviour: "moves its vote while the winner may be hidden",
-    trace: /^No property/,
     steps: [votes("n3"), goesStale, votes("n2")],
   },
   {
     behaviour: "moves its vote to a server that has not won",
-    trace: /^A vote is never forgotten/,
+    property: "A vote is never forgotten",
     steps: [votes("n3"), votes("n2")],
   },
 ]
 
-for (const { behaviour, trace, steps } of cases) {
+for (const { behaviour, property, steps } of cases) {
   test(`a server that ${behaviour}`, async () => {
     const { raft, invariants } = scriptedAdapter(steps)
-    const { explain } = await loadTesting(referenceSource, invariants)
+    const { explain, replay } = await loadTesting(referenceSource, invariants)
+    const schedule = { servers: 3, actions: steps.map(actionOf) }
 
-    expect(explain(raft, { servers: 3, actions: steps.map(actionOf) })).toMatch(trace)
+    const broken = replay(raft, schedule).violation?.property
+    expect(broken).toEqual(property && expect.stringContaining(property))
+    expect(explain(raft, schedule)).toMatchSnapshot()
   })
 }
 

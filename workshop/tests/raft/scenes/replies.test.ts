@@ -36,11 +36,11 @@ test("the lab and the game give the same reason for a refusal, and the reply its
   // n1 wins term 1, n2 begins term 2, and then n1's heartbeat reaches n2.
   const exchanges = exchangesIn({ servers: 3, actions: parseActions("t1 V12 v21 t2 A12") })
   const { request, node, reply } = exchanges.at(-1) ?? expect.fail("no request was answered")
-  const why = "it is in term 2, and the message is from term 1"
+  const { why } = expectedReply(request, node)
 
   expect(shownMessage(reply).words).toEqual(["No"])
-  expect(expectedReply(request, node).why).toBe(why)
-  expect(describeRefusal(node, request)).toBe(`n2 refuses: ${why}`)
+  expect(why).toMatch(/term 2.*term 1/)
+  expect(describeRefusal(node, request)).toContain(why)
 })
 
 test("in the course's scenes, the reference Raft always gives the expected answer", () => {

@@ -6,7 +6,7 @@ import { readOwnQuestions } from "../../../teach/exam/own-questions.ts"
 import { person } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { screen } from "../../helpers/text.ts"
-import { refusalOf } from "../refusal.ts"
+import { refusalOf } from "../../helpers/refusal.ts"
 
 const change = { text: "A leader waits.", verdict: "slow", why: "a reason" }
 

@@ -10,7 +10,7 @@ import { parseSettings } from "../../../teach/grade/settings/settings.ts"
 import { collection, entry, gradebookOf } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { screen } from "../../helpers/text.ts"
-import { refusalOf } from "../refusal.ts"
+import { refusalOf } from "../../helpers/refusal.ts"
 import { collectFrom, logFile, zip } from "./uploads.ts"
 
 const due = "projects:\n  4: { due: 2026-10-31 23:59 }\n"

@@ -215,11 +215,11 @@ describe("a helper's import", () => {
   const withHelper = (helper: string) => failuresOf(4, ['import "./helper.ts"'], helper)
 
   test.for([
-    ["#04-the-log", "not the code under test"],
-    [join(root, "projects/04-the-log/index.ts"), "not the code under test"],
+    ["#04-the-log", "#reference/04-the-log"],
+    [join(root, "projects/04-the-log/index.ts"), "#reference/04-the-log"],
     [join(root, "solutions/04-the-log"), "#reference/04-the-log"],
     ["vitest", 'from "#suite"'],
-    ["#tests/raft/build.ts", 'Did you mean "#tests/support/raft/build.ts"'],
+    ["#tests/raft/build.ts", '"#tests/support/raft/build.ts"'],
   ])("of %s is refused with advice", async ([path, advice]) => {
     await expect(withHelper(`import ${JSON.stringify(path)}`)).rejects.toThrow(new RegExp(`helper.ts:1: .*${advice}`))
   })

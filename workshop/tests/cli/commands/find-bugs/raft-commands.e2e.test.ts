@@ -11,7 +11,7 @@ import { findScene } from "../../../../raft/scenes/saved-scenes.ts"
 import { referenceSource } from "../../../../test-runner/compile/code-source.ts"
 import { LightClone } from "../../../helpers/clone.ts"
 import { exitCodes, expectFailure, expectSuccess, runInProcess } from "../../../helpers/run-here.ts"
-import { lineNumberOf } from "../../../helpers/text.ts"
+import { lineNumberOf, replaced } from "../../../helpers/text.ts"
 
 /** Options for simulations that are short but still long enough to be useful. */
 const short = "--faults many --until-failure --seconds 5"
@@ -190,11 +190,14 @@ test("--until-failure stops at the first failing seed and prints a command that 
 
 test("code that is not written is recognized, whatever its error says", async () => {
   const thrower = "projects/not-implemented.ts"
-  clone.write(thrower, clone.read(thrower).replace("is not written yet", "is missing").replace("see project", "in"))
+  clone.write(
+    thrower,
+    replaced(clone.read(thrower), /new NotImplemented\(.*\)/, "new NotImplemented(`missing in ${where}`)"),
+  )
   for (const name of ["03-planning", "05-log-replication", "06-consensus", "07-leader-election"]) clone.solve(name)
 
   for (const words of ["search", "search --keep-going", "exhaust", "simulate"]) {
-    await clone.expectUsageError(`${words} --on mine`, /is missing: in 4.* --on mine/)
+    await clone.expectUsageError(`${words} --on mine`, /missing in 4.* --on mine/)
   }
 
   const replication = "projects/05-log-replication/index.ts"

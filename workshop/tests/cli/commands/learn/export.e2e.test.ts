@@ -92,11 +92,11 @@ test("after project 7, an export keeps the work that is begun, and npm start run
   const servers = exported.start("npm start")
   const terminal = new Terminal(servers)
   try {
-    await terminal.waitFor(/The servers are listening/)
+    await terminal.waitFor(/ports \d+, \d+, \d+/)
     terminal.type("kill n1")
-    await terminal.waitFor(/n1 is down/)
+    await terminal.waitFor(/n1 .*down/)
     terminal.type("start n1")
-    await terminal.waitFor(/n1 is a \w+ in term/)
+    await terminal.waitFor(/n1 .*commitIndex \d/)
 
     // The client gives up after ten seconds, which a busy machine may need for an election.
     const expectReply = (command: string, reply: RegExp) => {

@@ -1,4 +1,4 @@
-/** Tests what happens on a computer that is not set up like ours. */
+/** Pins what the command says on a computer that is not set up like ours. */
 import { spawnSync } from "node:child_process"
 import { cpSync } from "node:fs"
 import { join } from "node:path"
@@ -23,25 +23,24 @@ describe("a wrong setup is refused, with what to do about it", () => {
       encoding: "utf8",
     })
 
-    return { status, lines: stderr.trimEnd().split("\n") }
+    return { status, lines: stderr.replace(process.versions.node, "VERSION").trimEnd().split("\n") }
   }
 
   test.each([
-    [
-      "is too old. Install 99.1 or later",
-      { "package.json": JSON.stringify({ engines: { node: ">=99.1" }, type: "module" }) },
-    ],
-    ["not installed yet. Run: npm ci", {}],
-    ["installed with pnpm", { ...installed, "node_modules/.modules.yaml": "" }],
-    ["installed with yarn", { ...installed, "node_modules/.yarn-integrity": "" }],
-    ["did not finish. Run: npm ci", { "node_modules/commander/index.js": "", "node_modules/eslint/index.js": "" }],
-    ["missing or out of date. Run: npm ci", { ...installed, "node_modules/commander/package.json": '{ "vers' }],
-    ["commander is missing or out of date", { ...installed, "node_modules/commander/package.json": "{}" }],
-    ["on another kind of system", installed],
-  ])("%s", (advice, files) => {
-    for (const script of ["workshop.js", "before-test.js"]) {
-      expect(run(script, files)).toEqual({ status: 2, lines: [expect.stringContaining(advice)] })
-    }
+    ["Node is too old", { "package.json": JSON.stringify({ engines: { node: ">=99.1" }, type: "module" }) }],
+    ["no package is installed", {}],
+    ["pnpm has installed the packages", { ...installed, "node_modules/.modules.yaml": "" }],
+    ["yarn has installed the packages", { ...installed, "node_modules/.yarn-integrity": "" }],
+    ["the installation was interrupted", { "node_modules/commander/index.js": "", "node_modules/eslint/index.js": "" }],
+    ["a package is damaged", { ...installed, "node_modules/commander/package.json": '{ "vers' }],
+    ["a package has another version", { ...installed, "node_modules/commander/package.json": "{}" }],
+    ["the packages are for another system", installed],
+  ])("%s", (_, files) => {
+    const refusal = run("workshop.js", files)
+
+    expect(refusal).toEqual({ status: 2, lines: [expect.any(String)] })
+    expect(refusal.lines[0]).toMatchSnapshot()
+    expect(run("before-test.js", files)).toEqual(refusal)
   })
 
   test("a package.json of release 6.0.0", () => {
@@ -49,7 +48,7 @@ describe("a wrong setup is refused, with what to do about it", () => {
     const { status, lines } = run("workshop.js", { "package.json": JSON.stringify({ ...manifest, imports }) })
 
     expect(status).toBe(2)
-    expect(lines[0]).toContain("from an earlier release")
+    expect(lines[0]).toMatchSnapshot()
     expect(lines.slice(-2)).toEqual(["  git checkout FETCH_HEAD -- package.json package-lock.json", "  npm ci"])
   })
 
@@ -62,6 +61,9 @@ describe("a wrong setup is refused, with what to do about it", () => {
     const install = (agent: string) => run("preinstall.js", {}, { npm_config_user_agent: agent })
 
     expect(install("npm/11.0.0 node/v22.1.0").status).toBe(0)
-    expect(install("pnpm/10.2.0 npm/? node/v22.1.0").lines).toEqual([expect.stringContaining("needs npm, not pnpm")])
+
+    const { status, lines } = install("pnpm/10.2.0 npm/? node/v22.1.0")
+    expect(status).not.toBe(0)
+    expect(lines).toMatchSnapshot()
   })
 })
