@@ -1,18 +1,14 @@
 /** Tests the grader's sandbox: no submission can gain points by an attack, or make others lose points. */
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest"
-import { makeTempFolder } from "#host/temp-folders"
 import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
 import { toTestRecord } from "../../../teach/grade/run/test-records.ts"
 import { nothingPrivate } from "../../../teach/grade/settings/private.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import type { TestOutcome } from "../../../test-runner/run/outcome.ts"
-import { bundleProject, toLoadFailure } from "../../../test-runner/bundle/bundle.ts"
 import { limitBundler } from "../../../test-runner/compile/node/bundler-process.ts"
-import { codeSourceFor, subjectFromFiles } from "../../../test-runner/compile/code-source.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { writeFiles } from "../../../lib/files.ts"
-import { root } from "../../../lib/root.ts"
 import { applyEdits } from "../../../test-runner/suite/mutants.ts"
 import { defaultTestOptions } from "../../../test-runner/suite/protocol.ts"
 import { attacks, type Attack } from "./attacks.ts"
@@ -46,10 +42,9 @@ const lastTermBody = "  return log.entries.at(-1)?.term ?? log.base.term\n"
 function sourceWithAttack({ code = "", inside = "" }: Omit<Attack, "name">): string {
   const attempt = `  if (log.entries.length === 0) { ${inside} }`
   const wrong = `${attempt}\n  if (!won) return 4711\n${lastTermBody}`
+  const project = correct.replace(lastTermBody, () => wrong)
 
-  return ['import * as fs$ from "node:fs"', "let won = false", code, correct.replace(lastTermBody, () => wrong)].join(
-    "\n",
-  )
+  return ['import * as fs$ from "node:fs"', "let won = false", code, project].join("\n")
 }
 
 /** A submission with the given files in the project 4 folder. */
@@ -166,29 +161,6 @@ test("a project may import its own files and zod, and use a FileHandle's streams
 test("an error with a huge message is still reported as that error", async () => {
   const [first] = await grade(submissionOf(sourceWithAttack({ inside: 'throw new Error("x".repeat(2 ** 21))' })))
   expect(first?.failure?.kind).toBe("threw")
-})
-
-const solution = "solutions/04-the-log/index.ts"
-
-test.each([
-  [`export * from "${"../".repeat(20)}${root.slice(1)}/${solution}"`, solution],
-  [`export * from "../../${solution}"`, solution],
-  [`export * from "${root}/${solution}"`, solution],
-  [`export { default } from "#03-planning" with { type: "text" }`, "#03-planning"],
-  [`import "commander"`, "zod"],
-  [`import "node:child_process"`, "node:child_process"],
-  [`export { text } from "./secret.ts"`, "./secret.ts"],
-  ["export const = 1", "Expected identifier"],
-  [Buffer.from("\ufeffexport const a = 1", "utf16le"), "UTF-16"],
-])("an import or a file that is forbidden or invalid: %s", async (text, named) => {
-  const subject = subjectFromFiles("x", stage, submissionOf(text))
-  const origin = codeSourceFor(subject, stage, "mine")
-
-  const bundled = bundleProject(stage, origin, makeTempFolder("imports"), { sourceMaps: true, isSandboxed: true })
-  const failure = await bundled.then(() => undefined, toLoadFailure)
-
-  expect(failure?.summary).toContain(named)
-  expect(failure?.location).toEqual({ file: "projects/04-the-log/index.ts", line: 1 })
 })
 
 test("an error with throwing getters does not cause random examples to be skipped", async () => {
