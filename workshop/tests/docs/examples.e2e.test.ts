@@ -6,13 +6,12 @@ import { memoize } from "../../lib/memoize.ts"
 import { Clone, SharedClone } from "../helpers/clone.ts"
 import { examplesIn, runExample } from "./examples.ts"
 import { expectAsShown, matchesOutput, updateOutput } from "./rewrite.ts"
-import { writeUpToExperiment, writeWithBug } from "./students.ts"
+import { huntPage, writeExampleNemesis, writeUpToExperiment, writeWithBug } from "./students.ts"
 import { weeklyIf } from "../helpers/weekly.ts"
 
 const clone = new SharedClone()
-const examples = documents(clone.path)
-  .flatMap(examplesIn)
-  .filter(({ isInOrder }) => !isInOrder)
+const allExamples = documents(clone.path).flatMap(examplesIn)
+const examples = allExamples.filter(({ isInOrder }) => !isInOrder)
 
 describe.concurrent("in a fresh clone", () => {
   // Several documents may show the same command.
@@ -43,6 +42,14 @@ describe("on a student's code", () => {
       })
     }
   }
+
+  test(huntPage, async () => {
+    const example = allExamples.find(({ location, isInOrder }) => isInOrder && location.startsWith(huntPage))
+    if (!example) return expect.fail("the page's example has lost its marker")
+
+    writeExampleNemesis(student)
+    await expectAsShown(example, runExample(example.command, student.path))
+  })
 })
 
 test.each([

@@ -5,6 +5,7 @@ import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
 import type { Repository } from "../helpers/clone.ts"
+import { replaced } from "../helpers/text.ts"
 
 /** The student has finished projects 3 to 7, with this planted bug. */
 export function writeWithBug(student: Repository, id: string): void {
@@ -31,4 +32,13 @@ export function writeUpToExperiment(student: Repository, id: string, route: Rout
   for (const [path, edits] of written.flatMap((change) => [...change.edits])) {
     student.write(path, applyEdits(student.read(path), edits, path))
   }
+}
+
+export const huntPage = "projects/09-simulation/hunt.md"
+
+/** Makes the first example on the page about the hunt the student's nemesis for ticket A. */
+export function writeExampleNemesis(student: Repository): void {
+  const file = "projects/09-simulation/nemesis.ts"
+  const [, example = ""] = /```ts\n([^]*?)```/.exec(student.read(huntPage)) ?? []
+  student.write(file, replaced(student.read(file), /export function nemesisA[^]*?\n\}\n/, example))
 }

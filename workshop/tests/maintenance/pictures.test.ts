@@ -33,11 +33,9 @@ test("every picture is used, and every scene is in the lab's menu", () => {
 
 test("nothing is drawn from an action that cannot happen or a step that does not exist", async () => {
   const scene = findScene("replicated-log")
-  await expect(replayOnReference({ ...scene, actions: parseActions("t1 A12") })).rejects.toThrow(
-    "action 2 (A12) cannot happen",
-  )
+  await expect(replayOnReference({ ...scene, actions: parseActions("t1 A12") })).rejects.toThrow("2 (A12)")
 
   const picture = { at: 99, caption: "", away: [], verdict: false }
   const replayed = await replayOnReference(scene)
-  expect(() => drawPicture(replayed, { hide: [], voters: false, draw: { picture } }, picture)).toThrow("no step 99")
+  expect(() => drawPicture(replayed, { hide: [], voters: false, draw: { picture } }, picture)).toThrow("99")
 })

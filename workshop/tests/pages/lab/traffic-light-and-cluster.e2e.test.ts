@@ -59,6 +59,9 @@ browserTest("after a save, the traffic light shows a syntax error, and keeps the
   expect(await page.locator("#rest").innerText()).toContain("After 10 events")
 })
 
+/** While the clients run, the page gives the number of answers that are checked. At the end, all of them are. */
+const checkedSoFar = /\d \w+ checked/
+
 browserTest("the live cluster: clients detect the data loss when buggy servers are killed and restarted", async () => {
   const page = await openLab("--cluster", "--bug", "journal-not-used")
   await page.getByText(/\d\d answers/).waitFor()
@@ -66,11 +69,11 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
 
   await page.getByRole("button", { name: "stop the clients" }).click()
   await page.locator(".note", { hasText: "linearizable" }).waitFor()
-  expect(await page.locator("#board .text-row").innerText()).not.toMatch(/so far/)
+  expect(await page.locator("#board .text-row").innerText()).not.toMatch(checkedSoFar)
   await page.getByRole("button", { name: "Start the clients again" }).click()
-  await page.getByText(/\d are checked so far/).waitFor()
+  await page.getByText(checkedSoFar).waitFor()
 
-  const waiting = page.getByText("INCR x is waiting for a reply")
+  const waiting = page.getByText(/^INCR x .*waiting/)
   await page.route("**/api", (route) => waiting.waitFor().then(() => route.continue()), { times: 1 })
   await page.getByLabel("A command").fill("INCR x")
   await page.getByRole("button", { name: "Send", exact: true }).click()

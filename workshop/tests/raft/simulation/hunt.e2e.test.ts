@@ -2,13 +2,10 @@
  * Tests project 9's hunts. A "ticket" describes a hidden bug, and a "nemesis" is a function that watches a simulation
  * and injects faults. It wins the ticket if it brings the bug out.
  */
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import type { CreateNemesis, NemesisRandom } from "../../../../projects/09-simulation/contract.ts"
 import type { Attack, Seen } from "../../../../projects/09-simulation/given/attack.ts"
 import { otherNemeses } from "../../../../tests/09-simulation/support/nemeses.ts"
-import { root } from "../../../lib/root.ts"
 import { withFairPlay } from "../../../raft/simulation/hunt/fair-play.ts"
 import { loadTicket } from "../../../raft/simulation/hunt/load-ticket.ts"
 import { ticketNames, type TicketName } from "../../../raft/loader/ticket.ts"
@@ -20,6 +17,7 @@ import { loadHunting, loadMixture, loadRaft, loadSimulation } from "../../../raf
 import { checkLinearizable } from "../../../raft/linearizability/index.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { mixturesOf, raftVariants } from "../../../test-runner/bundle/load-mutants.ts"
+import { writeExampleNemesis } from "../../docs/students.ts"
 import { LightClone } from "../../helpers/clone.ts"
 import { expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
 
@@ -134,18 +132,14 @@ test("it is no alarm if the leader changes after the last request, and its succe
 
 describe("workshop hunt", () => {
   const clone = new LightClone()
-  const file = "projects/09-simulation/nemesis.ts"
-  const page = readFileSync(join(root, "projects/09-simulation/hunt.md"), "utf8")
 
-  test("shows for the page's example what the page says, with a hint, and gives nothing away", async () => {
+  test("gives a timeline and a hint for the page's example, and gives nothing away", async () => {
     await clone.expectUsageError("hunt A", "`nemesisA`")
 
-    const [, example = "", output = ""] = /```ts\n([^]*?)```[^]*?\$ npx workshop hunt A\n([^]*?)```/.exec(page) ?? []
-    clone.write(file, clone.read(file).replace(/export function nemesisA[^]*?\n\}\n/, example))
+    writeExampleNemesis(clone)
     const { code, out } = await clone.workshop("hunt", "A", "--hint")
 
     expect(code).toBe(1)
-    for (const part of output.split("…")) expect(out).toContain(part.trim())
     expect(out).toMatch(/term \d\n +! crash n\d for 200 ms[^]*▶ [^]*Hint: /)
     expect(out).not.toMatch(/votedFor|forg[eo]t|still waiting/)
   })

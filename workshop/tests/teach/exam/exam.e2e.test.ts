@@ -13,6 +13,7 @@ import { withCleanUp } from "../../../lib/clean-up.ts"
 import { writeFiles } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { changes } from "../../../pages/exam/bank/changes/index.ts"
+import { flaws } from "../../../pages/exam/bank/flaws.ts"
 import { topics } from "../../../pages/exam/bank/topics.ts"
 import { rightAnswers } from "../../../pages/exam/grading.ts"
 import { formatPractice, practicePaper } from "../../../pages/exam/practice.tsx"
@@ -171,7 +172,9 @@ describe("an instructor's own questions", () => {
     await expectSuccess(`${command} --questions 4`, "2 papers")
 
     const papers = readFileSync(join(out, "papers.html"), "utf8")
-    expect(papers.match(/two of the five|at most 5|1 &lt; 2|Why five/g)).toHaveLength(8)
+    const flaw = flaws.find(({ id }) => id === "two-copies") ?? expect.fail()
+    expect(papers.split(flaw.text)).toHaveLength(3)
+    expect(papers.match(/at most 5|1 &lt; 2|Why five/g)).toHaveLength(6)
     expect(papers).not.toContain("SECRET")
     expect(readFileSync(join(out, "key.html"), "utf8").match(/SECRET/g)).toHaveLength(2)
     expect(openPrivate(folder).files).toEqual([])

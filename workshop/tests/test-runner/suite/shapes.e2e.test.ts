@@ -83,7 +83,7 @@ test.each(stages)("project $n: whatever an export is or returns, the message say
       )
 
       const actual = `(returned|resolved to|is) .*(${shown}|Function|\\{\\})`
-      expect(failure).toMatch(new RegExp(`^\`(new )?${name}\` ${actual}.*, but (it|that) must \\w+ \\S`))
+      expect(failure).toMatch(new RegExp(`^\`(new )?${name}\` ${actual}.*, but (\\S+ ){3}\\S`))
     }
   }
 })

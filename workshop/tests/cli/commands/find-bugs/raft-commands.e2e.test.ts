@@ -190,14 +190,12 @@ test("--until-failure stops at the first failing seed and prints a command that 
 
 test("code that is not written is recognized, whatever its error says", async () => {
   const thrower = "projects/not-implemented.ts"
-  clone.write(
-    thrower,
-    replaced(clone.read(thrower), /new NotImplemented\(.*\)/, "new NotImplemented(`missing in ${where}`)"),
-  )
+  const reworded = "new NotImplemented(`${what} is missing: in ${where}`)"
+  clone.write(thrower, replaced(clone.read(thrower), /new NotImplemented\(.*\)/, reworded))
   for (const name of ["03-planning", "05-log-replication", "06-consensus", "07-leader-election"]) clone.solve(name)
 
   for (const words of ["search", "search --keep-going", "exhaust", "simulate"]) {
-    await clone.expectUsageError(`${words} --on mine`, /missing in 4.* --on mine/)
+    await clone.expectUsageError(`${words} --on mine`, /is missing: in 4.* --on mine/)
   }
 
   const replication = "projects/05-log-replication/index.ts"
@@ -215,7 +213,7 @@ test("code that is not written is recognized, whatever its error says", async ()
   clone.edit(world, /export function restart.*/, '$& stubs.notImplemented("restart", "8, step 4, rule 13");')
   clone.edit(world, /^/, 'import * as stubs from "../not-implemented.ts"\n')
 
-  await clone.expectUsageError("simulate --tools mine --on mine --faults many", /`restart` is missing.* --on mine/)
+  await clone.expectUsageError("simulate --tools mine --on mine --faults many", /restart is missing.* --on mine/)
 })
 
 test.each(["search", "simulate --until-failure"])("%s says that it has stopped only when it has", async (command) => {
