@@ -81,10 +81,12 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     const files = new Map(referenceSubmission(undefined))
     files.set(path, Buffer.from(replaced(studentFile(path), "const stepped", "for (;;);\nconst stepped")))
 
-    const selected = onlyTests("11b.1", "11b.2", "11g.1")
-    const tests = await makeGrader({ seconds: 3 }).grade(parseStage("11"), files, selected)
+    // Each loop is stopped after 2 s. The project's time must be enough for loading it and for one loop, even on a slow
+    // machine, but not for all four.
+    const selected = onlyTests("11b.1", "11b.2", "11b.3", "11b.4", "11g.1")
+    const tests = await makeGrader({ seconds: 7 }).grade(parseStage("11"), files, selected)
 
-    expect(tests.map(({ failure }) => failure?.summary).join()).toMatch(/\b3 s\b/)
+    expect(tests.map(({ failure }) => failure?.summary).join()).toMatch(/\b7 s\b/)
     expect(tests.at(-1)).toMatchObject({ id: "11g.1", failure: undefined })
   })
 
