@@ -125,7 +125,9 @@ group("10f", "The client", () => {
           await assertRetriesElsewhere(after, time, { silentAt: "the command", redirectBy })
           await assertRetriesElsewhere(after, time, { silentAt: "SESSION OPEN", redirectBy })
         }
-        await assertRetriesElsewhere(after, time, { silentAt: "the command", redirectBy: 0, losses: 2 })
+        for (const loss of failures.filter(({ mayHaveRun }) => mayHaveRun)) {
+          await assertRetriesElsewhere(after, time, { silentAt: "the command", redirectBy: 0, loss })
+        }
 
         const server = await ScriptedServer.start(after, () => "silence")
         const { outcome, end } = await timeIncrement(
@@ -301,19 +303,19 @@ interface SilentServerCase {
   readonly silentAt: "the command" | "SESSION OPEN"
   /** If not 0, the very first attempt is redirected to the server that comes this many positions later in the list. */
   readonly redirectBy: number
-  /** How many attempts end without a result before a server falls silent. */
-  readonly losses?: number
+  /** How an attempt ends with an unknown outcome, before a server falls silent. */
+  readonly loss?: (typeof failures)[number]
 }
 
 /** Of three servers, the first to receive the chosen command never replies again. The client must try another. */
 async function assertRetriesElsewhere(
   after: After,
   time: VirtualTime,
-  { silentAt, redirectBy, losses = 0 }: SilentServerCase,
+  { silentAt, redirectBy, loss }: SilentServerCase,
 ) {
   const isChosen = (words: readonly string[]) =>
     silentAt === "SESSION OPEN" ? isSessionOpen(words) : !isSessionOpen(words)
-  const earlier = failures.filter(({ mayHaveRun }) => mayHaveRun).slice(0, losses)
+  const earlier = loss ? [loss] : []
   const leading = withSessions(() => ":1\r\n")
   const sent: string[] = []
   let silent: number | undefined
@@ -341,8 +343,11 @@ async function assertRetriesElsewhere(
   const scenario = `INCR n; ${first}${lost}the server that receives ${silentAt} never replies; any other would reply`
 
   const { outcome, end } = await timeIncrement(time, connectClient(after, { addresses }), "n")
-  const isOnTime = outcome === "a result" && end >= 800 && end <= 1_500
-  assertTrue(isOnTime, { scenario, expected: "a retry after about a second", got: `${outcome} after ${end} ms` })
+  // After an attempt with an unknown outcome, the wait may have doubled, with jitter on top.
+  const latest = loss ? 4_500 : 1_500
+  const expected = loss ? "a retry after about one to four seconds" : "a retry after about a second"
+  const isOnTime = outcome === "a result" && end >= 800 && end <= latest
+  assertTrue(isOnTime, { scenario, expected, got: `${outcome} after ${end} ms` })
   const allLikeFirst = sent.map(() => sent[0])
   assertEqual(sent, allLikeFirst, `${scenario}\nthe attempts`)
 }
