@@ -6,6 +6,7 @@
 import { RespDecoder } from "#01-kv-server"
 import type { Socket } from "node:net"
 import { Handshake } from "../../../../01-kv-server/given/handshake.ts"
+import { sendable } from "../../../../01-kv-server/given/sendable.ts"
 import type { Ask, Command, RespValue } from "../../../contract.ts"
 import { error } from "../../error-reply.ts"
 import { asRedisCluster } from "../../redis-cluster.ts"
@@ -252,7 +253,7 @@ export class Connection {
 
     const answer = (reply: RespValue): void => {
       leave()
-      slot.reply = asRedisCluster(command, reply)
+      slot.reply = asRedisCluster(command, sendable(reply))
       this.#flushSoon()
     }
     this.#ask(command, answer, this.#number)
