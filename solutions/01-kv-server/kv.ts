@@ -3,19 +3,11 @@
 
 import type { Applied, Command, RespValue } from "../../projects/01-kv-server/contract.ts"
 import { array, bulk, dispatch, error, integer, ok } from "../../projects/01-kv-server/given/commands.ts"
+import { emptyTable, keysOf, read, remove, write, type Table } from "../../projects/01-kv-server/given/table.ts"
 
-/** A list of key-value pairs. Copying an array is much faster than copying an object with the same number of keys. */
-type Bucket = readonly (readonly [key: string, value: string])[]
+export type KvState = Table
 
-const tableSize = 64
-
-/**
- * All keys, in 64 rows of 64 buckets. States are immutable, so a write copies one bucket and one row instead of the
- * whole store.
- */
-export type KvState = readonly (readonly Bucket[])[]
-
-export const emptyState: KvState = Array.from({ length: tableSize }, () => Array.from({ length: tableSize }, () => []))
+export const emptyState: KvState = emptyTable
 
 /** Step 1, rules 1 to 5. */
 export function apply(state: KvState, command: Command): Applied<KvState> {
@@ -30,46 +22,6 @@ export function apply(state: KvState, command: Command): Applied<KvState> {
       read(state, key) === expected ? { state: write(state, key, value), result: integer(1) } : integer(0),
     KEYS: (pattern) => matchingKeys(state, pattern),
   })
-}
-
-function read(state: KvState, key: string): string | undefined {
-  const { row, column } = locateBucket(key)
-  const bucket = state[row]?.[column] ?? []
-  const [, value] = bucket.find(([each]) => each === key) ?? []
-  return value
-}
-
-function write(state: KvState, key: string, value: string): KvState {
-  return updateBucket(state, key, (bucket) => put(bucket, key, value))
-}
-
-function put(bucket: Bucket, key: string, value: string): Bucket {
-  const at = bucket.findIndex(([each]) => each === key)
-  return at === -1 ? [...bucket, [key, value]] : bucket.with(at, [key, value])
-}
-
-function remove(state: KvState, key: string): KvState {
-  return updateBucket(state, key, (bucket) => bucket.filter(([each]) => each !== key))
-}
-
-function updateBucket(state: KvState, key: string, edit: (bucket: Bucket) => Bucket): KvState {
-  const { row, column } = locateBucket(key)
-  const buckets = state[row] ?? []
-  const edited = edit(buckets[column] ?? [])
-  return state.with(row, buckets.with(column, edited))
-}
-
-// The constants of the 32-bit FNV-1a hash.
-const fnvOffsetBasis = 0x811c9dc5
-const fnvPrime = 0x01000193
-
-/** Finds the key's bucket. The row and the column come from different bits of the key's hash. */
-function locateBucket(key: string): { readonly row: number; readonly column: number } {
-  let hash = fnvOffsetBasis
-  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), fnvPrime)
-
-  const mask = tableSize - 1
-  return { row: (hash >>> 6) & mask, column: (hash ^ (hash >>> 16)) & mask }
 }
 
 function del(state: KvState, keys: readonly string[]): Applied<KvState> {
@@ -91,7 +43,7 @@ function increment(state: KvState, key: string, by: string): Applied<KvState> | 
 
 /** Sorts the keys: replicas with the same keys must give the same reply, regardless of insertion order. */
 function matchingKeys(state: KvState, pattern: string): RespValue {
-  const all = state.flat(2).map(([key]) => key)
+  const all = keysOf(state)
   // The filter is optional (rule 33).
   const keys = all.filter((key) => matches(pattern, key))
   return array(keys.toSorted().map(bulk))

@@ -8,6 +8,7 @@ import type { StateMachine } from "../../06-consensus/contract.ts"
 import type { MachineState, Request, RespValue } from "../../10-the-system/contract.ts"
 import type { Limits, AdminCommand } from "../contract.ts"
 import { isConfiguration } from "./configuration.ts"
+import { requireOwnLayout } from "./internal/store-layout.ts"
 
 /** Project 10's machine, wrapped to ignore configuration changes. */
 export const fullMachine: StateMachine<MachineState, RespValue | null> = {
@@ -39,14 +40,16 @@ function isState(value: unknown): value is MachineState {
 
 /**
  * Returns the state in a snapshot's `data`. An empty string represents the initial state.
- * @throws Error if `data` was not produced by `write`
+ * @throws Error if `data` was not produced by `write`, or its store has another layout than this code's
  */
 export function read(data: string): MachineState {
   if (data === "") return machine.initial
 
   const state: unknown = JSON.parse(data)
-  if (isState(state)) return state
-  throw new Error(`invalid machine state: ${data.slice(0, 80)}`)
+  if (!isState(state)) throw new Error(`invalid machine state: ${data.slice(0, 80)}`)
+
+  requireOwnLayout(state.store)
+  return state
 }
 
 const readers = new Set(["GET", "EXISTS", "KEYS", "ECHO"])

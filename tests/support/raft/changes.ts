@@ -2,7 +2,7 @@
  * Describes what a step did: the fields that it changed, and its effects. This works on any kind of state, so it also
  * shows the fields that a chapter of project 11 adds, and those that a student has added.
  */
-import { showOnOneLine } from "#suite"
+import { showOnOneLine, withoutBuckets } from "#suite"
 import { isDeepStrictEqual, types } from "#host/values"
 import * as shapes from "../shapes.ts"
 import { termsOf } from "../reference.ts"
@@ -22,7 +22,8 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /** Formats a value briefly, for example as `{ voters: [n1, n2], data: <300 characters> }`. */
-export function formatBriefly(value: unknown, depth = limits.depth): string {
+export function formatBriefly(original: unknown, depth = limits.depth): string {
+  const value = withoutBuckets(original)
   if (typeof value === "string") {
     if (value.length > limits.characters) return `<${value.length} characters>`
     return /^[a-z]\w*$/i.test(value) ? value : showOnOneLine(value)
@@ -55,7 +56,10 @@ export function changedFields(before: unknown, after: unknown, path = "", nestin
     return [`${path} ${log.entries.length === 0 ? "empty" : `with terms ${termsOf(log)}`}${base}`]
   }
 
-  // A long array that keeps its length is a table, such as the buckets of project 1's store.
+  const contents = withoutBuckets(after)
+  if (contents !== after) return changedFields(withoutBuckets(before), contents, path, nesting)
+
+  // In a long array that keeps its length, only the items that have changed are of interest.
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length && after.length > limits.items) {
     return after.flatMap((item, i) => changedFields(before[i], item, `${path}[${i}]`, nesting + 1))
   }

@@ -25,3 +25,4 @@ export { isNothingPending } from "#host/event-loop"
 
 // `test`, `forAll` and `forSeeds`, which also accept their old signatures, and the old names of the assertions.
 export * from "./compatibility.ts"
+export { withoutBuckets } from "./values/tables.ts"

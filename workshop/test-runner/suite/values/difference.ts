@@ -5,6 +5,7 @@
 import { inspect, types } from "#host/values"
 import { firstDifference, withoutExactWrappers } from "./compare.ts"
 import { formatBytes, showOnOneLine } from "./show.ts"
+import { withoutBuckets } from "./tables.ts"
 import { strictFields } from "../../../course/contract-fields.ts"
 
 /**
@@ -44,10 +45,20 @@ export function describeDifference(
   // Descend towards the first difference, until both parts are short enough to show.
   let parts: readonly unknown[] = [wantedData, got]
   let path = ""
-  for (const key of firstDifference(got, wanted, isPattern ? strictFields : undefined)) {
+  let keys = firstDifference(got, wanted, isPattern ? strictFields : undefined)
+  while (keys.length > 0) {
+    // The path into project 1's table is a key, unless two tables differ only in the order within a bucket.
+    const [wantedContents, gotContents] = parts.map(withoutBuckets)
+    const keysInTable = gotContents === parts[1] ? [] : firstDifference(gotContents, wantedContents, undefined)
+    if (keysInTable.length > 0) {
+      parts = [wantedContents, gotContents]
+      keys = keysInTable
+    }
+
+    const [key = "", ...rest] = keys
     path += Array.isArray(parts[0]) ? `[${key}]` : `.${key}`
     parts = parts.map((part) => childOf(part, key))
-    // A table such as project 1's store may look short because its empty buckets are abridged.
+    keys = rest
     if (parts.every(isShort) && !parts.some(isLongArray)) break
   }
 
@@ -89,5 +100,5 @@ function formatInFull(part: unknown): string {
   if (part === missing) return describePart(part)
   if (types.isUint8Array(part)) return formatBytes(part)
   const unlimited = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity }
-  return inspect(part, { ...unlimited, compact: true, sorted: true })
+  return inspect(withoutBuckets(part), { ...unlimited, compact: true, sorted: true })
 }

@@ -1,5 +1,6 @@
 /** Tests the assertions `assertEqual` and `assertMatches`, and how their messages show a difference. */
 import { describe, expect, test } from "vitest"
+import { emptyTable, write } from "../../../../../projects/01-kv-server/given/table.ts"
 import { assertMatches, assertEqual } from "../../../../test-runner/suite/assert.ts"
 import { exactly } from "../../../../test-runner/suite/values/compare.ts"
 import { describeDifference } from "../../../../test-runner/suite/values/difference.ts"
@@ -126,13 +127,10 @@ function failureOf(assert: () => void): TestFailure["failure"] {
   return expect.fail("the comparison did not fail")
 }
 
-test("a difference in a mostly empty table is shown without the empty buckets", () => {
-  const storeWith = (value: string) => ({
-    store: Array.from({ length: 64 }, (_, i) => (i === 16 ? [["n", value]] : [])),
-    padding: "x".repeat(100),
-  })
+test("project 1's table is shown as keys and values", () => {
+  const storeWith = (value: string) => ({ store: write(write(emptyTable, "a", "1"), "n", value), pad: "x".repeat(100) })
   const [expected, got] = describeDifference(storeWith("15"), storeWith("17"), false)
 
-  expect(expected).toMatch(/^store\[16\]: \[ \[ 'n', '17' \] \]\nin .*\[ <16 empty>, .* <47 empty> \]/)
-  expect(got).toMatch(/^store\[16\]: \[ \[ 'n', '15' \] \]\n/)
+  expect(expected).toMatch(/^store\.n: '17'\nin .*store: \{ a: '1', n: '17' \}/)
+  expect(got).toMatch(/^store\.n: '15'\n/)
 })
