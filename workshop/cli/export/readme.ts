@@ -8,14 +8,16 @@ import { root } from "../../lib/root.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { sectionsFor } from "../../lib/text/template.ts"
 import type { Fallback } from "../../test-runner/compile/fallbacks.ts"
+import type { Check } from "./checks.ts"
 import { isScript, type LinkedFile } from "./linker.ts"
-import { templateFolder, type Author } from "./sources.ts"
+import { templateFolder, toolsFolder, type Author } from "./sources.ts"
 
 export interface Description {
   /** The name of the repository's folder. */
   readonly name: string
   /** The project whose server it runs. */
   readonly stage: Stage
+  readonly checks: readonly Check[]
   /** The functions that the student has begun, and in whose place the reference solution runs. */
   readonly begun: readonly Pick<Fallback, "name" | "file" | "project">[]
 }
@@ -30,15 +32,17 @@ const purposes: Readonly<Record<Stage["n"], string>> = {
   6: "committing and applying entries",
   7: "leader election",
   8: "safety invariants and a fuzzer, which the servers don't use",
-  9: "parts of a deterministic simulator, which the servers don't use",
+  9: "a deterministic simulator, which the servers don't use",
   10: "the server, its storage, sessions and the client",
   11: "the extensions that a Raft needs in production",
 }
 
-export function formatReadme(files: readonly LinkedFile[], { name, stage, begun }: Description): string {
+export function formatReadme(files: readonly LinkedFile[], { name, stage, checks, begun }: Description): string {
   const tests = files.filter(({ author, path }) => author === "student" && isStudentTest(path) && isScript(path))
 
-  const facts = [`project ${stage.n}`]
+  const facts = [`project ${stage.n}`, ...checks]
+  if (!checks.includes("fuzzer")) facts.push("no fuzzer")
+  if (!checks.includes("simulator")) facts.push("no simulator")
   if (tests.length > 0) facts.push("tests")
   if (begun.length > 0) facts.push("begun")
   if (files.some(({ author }) => author === "reference")) facts.push("reference")
@@ -68,6 +72,9 @@ function formatFolders(files: readonly LinkedFile[]): string {
     purpose: purposes[stage.n] ?? stage.title,
     inFolder: filesOf(stage, files),
   }))
+  const tools = files.filter(({ exportedPath }) => exportedPath.startsWith(`${toolsFolder}/`))
+  rows.push({ path: toolsFolder, purpose: `the course's fuzzer, in \`${toolsFolder}\``, inFolder: tools })
+
   const elsewhere = files.filter((file) => !rows.some(({ inFolder }) => inFolder.includes(file)))
   rows.push({ path: "projects", purpose: "my other files", inFolder: elsewhere })
 

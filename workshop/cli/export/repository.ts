@@ -7,8 +7,10 @@ import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
+import { checkFiles } from "./checks.ts"
 import { isScript, type Linked, type LinkedFile } from "./linker.ts"
 import { formatReadme, type Description } from "./readme.ts"
+import { templateFolder } from "./sources.ts"
 
 export const serverOf = (stage: Stage): string => `${folder("projects", stage)}/given/server.ts`
 
@@ -39,6 +41,7 @@ export function composeRepository(linked: Linked, description: Description): Fil
     ["LICENSE", licenceScope + readText(join(root, "LICENSE"))],
     ["package.json", formatJson(manifestFor(linked, description))],
     ["tsconfig.json", formatJson({ compilerOptions })],
+    [".github/workflows/test.yml", readText(join(root, templateFolder, "workflow.yml"))],
     [".gitignore", "node_modules\n/data\n"],
   ])
 }
@@ -75,7 +78,7 @@ const ourManifest = z.object({
 
 const developmentTools = ["@types/node", "typescript", "vitest"]
 
-function manifestFor({ files, packages }: Linked, { name, stage }: Description): object {
+function manifestFor({ files, packages }: Linked, description: Description): object {
   const { engines, ...ours } = ourManifest.parse(JSON.parse(readText(join(root, "package.json"))))
   const versions = new Map(Object.entries({ ...ours.dependencies, ...ours.devDependencies }))
 
@@ -93,23 +96,36 @@ function manifestFor({ files, packages }: Linked, { name, stage }: Description):
 
   return {
     name:
-      name
+      description.name
         .toLowerCase()
         .match(/[a-z\d]+/g)
         ?.join("-") ?? "raft",
     private: true,
     type: "module",
     engines,
-    scripts: {
-      start: "tsx scripts/start.ts",
-      cli: "tsx scripts/cli.ts",
-      server: `tsx ${serverOf(stage)}`,
-      test: "vitest run",
-      typecheck: "tsc",
-    },
+    scripts: scriptsFor(description),
     imports: Object.fromEntries(importable.map((project) => [`#${project.name}`, `./${indexOf(project)}`])),
     dependencies: withVersions(["tsx", ...packages.filter((each) => !developmentTools.includes(each))]),
     devDependencies: withVersions([...developmentTools, ...typePackages]),
     allowScripts: { esbuild: false }, // it works without its script, about which npm would otherwise warn
+  }
+}
+
+/** `npm test` always tries the same seeds, so that its verdict changes only if the code does. */
+const quickFuzzOptions = "--seed 1 --runs 3000"
+
+function scriptsFor({ stage, checks }: Description): Readonly<Record<string, string>> {
+  const fuzz = `tsx ${checkFiles.fuzzer}`
+  const hasFuzzer = checks.includes("fuzzer")
+
+  return {
+    start: "tsx scripts/start.ts",
+    cli: "tsx scripts/cli.ts",
+    server: `tsx ${serverOf(stage)}`,
+    // The fuzzer goes first, because real servers with a broken Raft may only hang, and explain nothing.
+    test: hasFuzzer ? `${fuzz} ${quickFuzzOptions} && vitest run` : "vitest run",
+    ...(hasFuzzer && { fuzz }),
+    ...(checks.includes("simulator") && { simulate: `tsx ${checkFiles.simulator}` }),
+    typecheck: "tsc",
   }
 }

@@ -53,7 +53,7 @@ export function whyNotLive({ perMinute }: FaultRates, duration: number): string 
  * Most are short, but one server is down for half the time and misses hundreds of commands.
  */
 export function faultsOf(
-  { createRandom, scheduleFaults }: Simulation,
+  { createRandom, scheduleFaults }: Pick<Simulation, "createRandom" | "scheduleFaults">,
   { perMinute }: FaultRates,
   duration: number,
   servers: number,

@@ -35,7 +35,8 @@ function involvesReads({ reading }: FullNode, { type }: FullEvent): boolean {
   return ["read", "Confirm", "ConfirmResponse"].includes(type) || reading.round > 0 || reading.waiting.length > 0
 }
 
-function parseRequest({ lastApplied }: FullNode, event: Extract<FullEvent, { type: "propose" }>): FullEvent {
+/** Returns the request that a proposal spells out, or else the proposal itself. */
+export function parseRequest({ lastApplied }: FullNode, event: Extract<FullEvent, { type: "propose" }>): FullEvent {
   const [word, ...rest] = typeof event.command === "string" ? event.command.split(" ") : []
   if (word === "members") return { type: "changeMembership", voters: rest }
   if (word === "read") return { type: "read", read: Number(rest[0] ?? 0) }

@@ -44,13 +44,22 @@ export class LocalCluster {
     this.addresses = Object.values(this.#cluster).map(({ client }) => client)
   }
 
-  /** Starts every server that is not running, and waits until all of them are listening. */
+  /**
+   * Starts every server that is not running, and waits until each is listening or has exited.
+   * @throws Error if one has exited, as `start` does. The others keep running
+   */
   async startAll(): Promise<void> {
     // Only a whole cluster is ever new. A server that has lost its data must not rejoin, since it could vote twice.
     const { data } = this.#options
     const isNew = !existsSync(data) || readdirSync(data).length === 0
 
-    await Promise.all(this.ids.map((id) => this.start(id, isNew ? ["--new"] : [])))
+    const starts = this.ids.map((id) => this.start(id, isNew ? ["--new"] : []))
+    await Promise.allSettled(starts)
+    await Promise.all(starts)
+  }
+
+  isRunning(id: ServerId): boolean {
+    return this.#running.has(id)
   }
 
   /** @throws Error if the server exits before it is listening. The error's `cause` is what the server printed */

@@ -13,11 +13,15 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => p
 try {
   await cluster.startAll()
 } catch (error) {
-  console.error(`${String(error)}. If you don't need the stored data, deleting data/ gives you a new cluster.`)
-  process.exit(1)
+  const stopped = cluster.ids.filter((id) => !cluster.isRunning(id))
+  console.error(`\n${String(error)}. Not running: ${stopped.join(", ")}.`)
+  if (stopped.length === cluster.ids.length) process.exit(1)
+
+  console.error("The others go on, and can serve clients if they are a majority. Keep their data, and see README.md.")
 }
 
-console.log(`\nThe servers are listening on ports ${cluster.addresses.map(({ port }) => port).join(", ")}.`)
+const ports = cluster.ids.flatMap((id, i) => (cluster.isRunning(id) ? [cluster.addresses[i]?.port] : []))
+console.log(`\nThe servers are listening on ports ${ports.join(", ")}.`)
 console.log(`In another terminal, try: npm run cli -- SET greeting hello\n${help}\n`)
 
 for await (const line of createInterface({ input: process.stdin })) {

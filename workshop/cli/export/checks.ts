@@ -1,0 +1,30 @@
+/** Decides how an export can test its Raft, beyond the failover tests that every export has. */
+import { kit } from "../../course/sealed/kit-info.ts"
+import { simulationStage, testingStage, type Stage } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
+import { StudentFiles } from "../../test-runner/compile/student-files.ts"
+
+/** The README's template has a section for each. */
+export type Check = "fuzzer" | "own fuzzer" | "simulator"
+
+/** The file in the template that runs each check. */
+export const checkFiles: Readonly<Record<Check, string>> = {
+  fuzzer: "scripts/fuzz.ts",
+  "own fuzzer": "test/own-fuzzer.test.ts",
+  simulator: "scripts/simulate.ts",
+}
+
+/** An export is readable, so in a kit it may contain only the solutions that the instructor has released. */
+export const isReleased = ({ n }: Stage): boolean => kit?.released.includes(n) ?? true
+
+export async function availableChecks(): Promise<readonly Check[]> {
+  const exports = await new StudentFiles(root).studentExports(testingStage)
+  const hasOwnFuzzer = exports.some(({ name, state }) => name === "search" && state === "finished")
+
+  const checks: Check[] = []
+  if (isReleased(testingStage)) checks.push("fuzzer")
+  if (hasOwnFuzzer) checks.push("own fuzzer")
+  // Even the student's own simulator checks the reference's properties, since theirs may be weak or slow.
+  if (isReleased(testingStage) && isReleased(simulationStage)) checks.push("simulator")
+  return checks
+}

@@ -1,0 +1,39 @@
+/**
+ * Provided: `npm run simulate`. It runs Raft and a few clients on a virtual clock, with network partitions, crashes and
+ * other faults. Raft must stay safe and recover, and what the clients have seen must be linearizable.
+ */
+import { createRandom, scheduleFaults, simulate } from "#09-simulation"
+import { properties } from "../../../../../solutions/08-testing/properties.ts"
+import { checkLinearizable } from "../../../../raft/linearizability/index.ts"
+import { faultRates, faultsOf } from "../../../../raft/simulation/plan.ts"
+import { raft } from "../test/raft.ts"
+import { trySeeds } from "./seeds.ts"
+
+/** In milliseconds of virtual time. */
+const duration = 30_000
+const rates = faultRates.some
+
+const totals = { faults: 0, elections: 0, replies: 0 }
+
+function run(seed: number): string | null {
+  const servers = seed % 2 === 0 ? 5 : 3
+  const faults = faultsOf({ createRandom, scheduleFaults }, rates, duration, servers, seed)
+
+  const options = { seed, servers, duration, node: raft, network: rates.network, faults, properties }
+  const { violation, history, statistics } = simulate(options)
+  if (violation) return `${violation.property}: broken at ${(violation.at / 1_000).toFixed(3)} s.\n${violation.what}`
+
+  totals.faults += faults.length
+  totals.elections += statistics.elections.length
+  totals.replies += statistics.operations.answered
+
+  const verdict = checkLinearizable(history)
+  if (verdict.linearizable) return null
+
+  const whether = verdict.linearizable === null ? "may not be" : "is not"
+  return `The clients' history ${whether} linearizable for key ${verdict.key}:\n${verdict.explanation}`
+}
+
+trySeeds({ script: "scripts/simulate.ts", title: `Simulating ${duration / 1_000} seconds`, defaultRuns: 20, run })
+
+console.log(`No failure in ${totals.faults} faults, ${totals.elections} elections and ${totals.replies} replies.`)
