@@ -112,7 +112,7 @@ function manifestFor({ files, packages }: Linked, description: Description): obj
 }
 
 /** `npm test` always tries the same seeds, so that its verdict changes only if the code does. */
-const quickFuzzOptions = "--seed 1 --runs 3000"
+const quickFuzzOptions = "--seed 1 --runs 2400"
 
 function scriptsFor({ stage, checks }: Description): Readonly<Record<string, string>> {
   const fuzz = `tsx ${checkFiles.fuzzer}`

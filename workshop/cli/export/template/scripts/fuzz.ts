@@ -7,7 +7,7 @@ import { shrink } from "../../../../../solutions/08-testing/optional/shrink.ts"
 import { properties as clusterProperties } from "../../../../../solutions/08-testing/properties.ts"
 import { search } from "../../../../../solutions/08-testing/search.ts"
 import { invariants } from "../../../../../solutions/tools/invariants/invariants.ts"
-import { moreProperties, raft } from "../test/raft.ts"
+import { fuzzTargets, moreProperties } from "../test/raft.ts"
 import { trySeeds } from "./seeds.ts"
 
 const properties = [...clusterProperties, ...invariants, ...moreProperties]
@@ -17,23 +17,35 @@ const clusterSizes = [3, 5, 3, 4, 3, 7]
 const seedsPerSize = 100
 
 /** A Raft that does nothing is perfectly safe, so the runs must also reach these situations, such as a commit. */
-let neverReached = properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name)
+const situations = properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name)
+const targets = Object.entries(fuzzTargets).map(([name, raft]) => ({ name, raft, neverReached: situations }))
 
 /** In fewer runs than this, even a correct Raft may miss one of those situations. */
 const runsToReachAll = 1_000
 
 function run(seed: number): string | null {
   const servers = clusterSizes[Math.floor(seed / seedsPerSize) % clusterSizes.length] ?? 3
-  const { found, never } = search({ raft, servers, seed, schedules: 1, properties })
-  neverReached = neverReached.filter((name) => never.includes(name))
 
-  return found && explain(raft, shrink(raft, found.schedule, properties), properties)
+  for (const target of targets) {
+    const { name, raft } = target
+    const { found, never } = search({ raft, servers, seed, schedules: 1, properties })
+    if (found) {
+      const counterexample = shrink(raft, found.schedule, properties)
+      return `Found a bug in ${name}.\n\n${explain(raft, counterexample, properties)}`
+    }
+
+    target.neverReached = target.neverReached.filter((situation) => never.includes(situation))
+  }
+
+  return null
 }
 
-const runs = trySeeds({ script: "scripts/fuzz.ts", title: "Fuzzing Raft", defaultRuns: 50_000, run })
+const runs = trySeeds({ script: "scripts/fuzz.ts", title: "Fuzzing Raft", defaultRuns: 30_000, run })
 
-if (runs >= runsToReachAll && neverReached.length > 0) {
-  console.log(`Raft does too little to be tested. None of this ever happened:\n  ${neverReached.join("\n  ")}`)
+const idle = targets.find(({ neverReached }) => neverReached.length > 0)
+if (idle && runs >= runsToReachAll) {
+  console.log(`The runs show too little, because this never happened in ${idle.name}:`)
+  for (const situation of idle.neverReached) console.log(`  ${situation}`)
   process.exitCode = 1
 } else {
   console.log("No property was violated.")

@@ -2,6 +2,8 @@
  * Provided: the Raft that the servers run, with all of its extensions, for the fuzzers and the simulator. Those know
  * only the events of basic Raft, so other requests travel as proposals, such as `compact`, `read 1` or `transfer n2`.
  */
+import { initialNode } from "#03-planning"
+import { step as basicStep } from "#07-leader-election"
 import { stepWith } from "#11-the-rest-of-raft"
 import type { Effect, Json, Message, RaftNode } from "../../../../../projects/03-planning/contract.ts"
 import type { Action, Property, World } from "../../../../../projects/08-testing/contract.ts"
@@ -26,6 +28,15 @@ export const raft: ExtendedRaft = {
   },
   moreActions,
   wording: { proposal: describeRequest, messageDetails: describeMessage },
+}
+
+/**
+ * What `scripts/fuzz.ts` examines. The extensions can hide a bug in the code below them. For example, a leader's no-op
+ * entry makes Figure 8 very rare. So that code is also fuzzed on its own.
+ */
+export const fuzzTargets = {
+  "Raft without its extensions": { initialNode, step: basicStep },
+  "the servers' Raft": raft,
 }
 
 function asFullNode(node: RaftNode): FullNode {
@@ -53,13 +64,14 @@ function toFullEvent(node: FullNode, event: FullEvent): FullEvent {
 
 const requestKinds = ["batch", "compact", "members", "read", "transfer"] as const
 
-/** How many of a schedule's actions are requests of any one kind, if the schedule has that kind at all. */
+/** The share of a schedule's actions that are requests of any one kind, if the schedule has that kind at all. */
 const requestShare = 0.03
 
 /** Returns a function that now and then chooses an action in the fuzzer's place. */
 function moreActions(seed: number): (world: World) => Action | null {
   const random = new Random(-seed) // not the numbers that the fuzzer draws
   const kinds = requestKinds.filter(() => random.chance(0.4))
+  const keepsStaleLeaders = random.chance(0.4)
   let count = 0
 
   return ({ nodes, inFlight }) => {
@@ -68,6 +80,11 @@ function moreActions(seed: number): (world: World) => Action | null {
     if (preVote && random.chance(0.9)) return { type: "deliver", message: preVote }
 
     const leaders = nodes.filter(({ role }) => role === "leader")
+
+    // A stale read needs a leader that doesn't find out that it has been replaced.
+    const news = inFlight.find(({ to, term }) => leaders.some(({ id, currentTerm }) => id === to && term > currentTerm))
+    if (news && keepsStaleLeaders) return { type: "drop", message: news }
+
     if (leaders.length === 0 || !random.chance(requestShare * kinds.length)) return null
 
     count++
