@@ -129,11 +129,12 @@ async function resetAndRestore() {
 }
 
 /** Throws unless Vitest finds tests in a folder, and all of them pass. */
-function runVitest(folder, ...filters) {
-  const args = ["node_modules/vitest/vitest.mjs", "run", ...filters]
+const runVitest = (folder, ...filters) => runNode(folder, "node_modules/vitest/vitest.mjs", "run", ...filters)
+
+function runNode(folder, ...args) {
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, timeout: hangTimeoutMs })
 
-  if (status !== exitCodes.success) throw new Error(`Vitest failed in ${folder}:\n${stdout}${stderr}`)
+  if (status !== exitCodes.success) throw new Error(`${args.join(" ")} failed in ${folder}:\n${stdout}${stderr}`)
 }
 
 /** Gives the student a finished project 4, and a test for it. A kit has no solution, so it gets one function. */
@@ -153,7 +154,7 @@ function runOwnTest() {
   runVitest(".", "projects")
 }
 
-/** The export's own tests start three servers, and kill their leader. */
+/** The export's own tests fuzz its Raft, start three servers, and kill their leader. */
 async function exportAndTest() {
   writeLogAndTest()
   const folder = mkdtempSync("../export-")
@@ -163,6 +164,7 @@ async function exportAndTest() {
 
     // This takes the place of `npm install`, so that the script needs no network.
     cpSync("node_modules", `${folder}/node_modules`, { recursive: true, dereference: true })
+    runNode(folder, "--import", "tsx", "scripts/fuzz.ts", "--seed", "1", "--runs", "100")
     runVitest(folder)
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -1,16 +1,14 @@
 /** Tests project 10's provided code for connections: `Connections` on the client's side, and the server's listener. */
 import { once } from "node:events"
-import { createRequire } from "node:module"
 import { connect, Socket } from "node:net"
 import { afterEach, expect, onTestFinished, test, vi } from "vitest"
 import type { Client } from "../../../projects/01-kv-server/contract.ts"
 import { Connections } from "../../../projects/10-the-system/given/connections.ts"
 import type * as Listening from "../../../projects/10-the-system/given/listener.ts"
 import { encode } from "../../../solutions/01-kv-server/optional/resp.ts"
+import type * as ClusterClient from "../../../solutions/10-the-system/client.ts"
 import { freePort } from "../../lib/ports.ts"
-import { evaluate } from "../../raft/loader/evaluate.ts"
-import { bundleText } from "../../test-runner/bundle/bundle.ts"
-import { referenceSource } from "../../test-runner/compile/code-source.ts"
+import { loadWithReference } from "../helpers/load-code.ts"
 
 /**
  * Returns `Connections` whose attempts to connect hang until the test calls `accept`. This imitates a machine that is
@@ -72,16 +70,31 @@ test("a command that cannot be encoded gets an error reply, so that a client doe
   })
 })
 
-/** Loads the provided listener, bundled with the reference solutions, since it needs a finished project 1. */
-async function loadListener(): Promise<typeof Listening> {
-  const source = 'export * from "./projects/10-the-system/given/listener.ts"'
-  const { outputFiles } = await bundleText(referenceSource, source, { format: "cjs" })
+// The suite accepts a fixed wait, so only this test notices if the reference's stops growing.
+test("the reference client waits longer at each attempt, but begins with a second for each server and command", async () => {
+  const code = await loadWithReference<typeof ClusterClient & { Connections: typeof Connections }>([
+    "solutions/10-the-system/client.ts",
+    "projects/10-the-system/given/connections.ts",
+  ])
+  vi.useFakeTimers({ toFake: ["Date"] })
 
-  return evaluate(outputFiles[0]?.text ?? "", createRequire(import.meta.url)) as typeof Listening
-}
+  const waits: number[] = []
+  code.Connections.prototype.send = (_address, _words, until) => {
+    waits.push(until - Date.now())
+    if (waits.length < 5) return Promise.resolve({ type: "no-reply", why: "timed out" })
+    return Promise.resolve({ type: "reply", reply: { type: "bulk", value: "1" } })
+  }
+  await code.connectCluster({ addresses: [address, { ...address, port: 8002 }] }).command("GET", "k")
+
+  // Five attempts to open the session go to the two servers in turn, and then comes the command.
+  const [firstAtN1, firstAtN2, secondAtN1 = 0, , thirdAtN1 = 0, nextCommand] = waits
+  expect([firstAtN1, firstAtN2, nextCommand]).toEqual([1_000, 1_000, 1_000])
+  expect(secondAtN1).toBeGreaterThan(1_400)
+  expect(thirdAtN1).toBeGreaterThan(1.4 * secondAtN1)
+})
 
 test("a client that falls idle a second time can still make room for a new one", async () => {
-  const { listen } = await loadListener()
+  const { listen } = await loadWithReference<typeof Listening>(["projects/10-the-system/given/listener.ts"])
   const timeouts = vi.spyOn(Socket.prototype, "setTimeout")
   const port = await freePort()
 

@@ -11,7 +11,10 @@ import { codeSourceForTool, subjectFromFiles } from "../../test-runner/compile/c
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { studentProjectFiles } from "../helpers/student-work.ts"
 
-/** `TICKET` replies with its arguments and the next number. The student's `handle` adds an argument. */
+/**
+ * `TICKET` replies with its arguments and the next number, and the student's `handle` adds an argument. `REPLY` replies
+ * with whatever JSON it is given.
+ */
 const additions = [
   {
     path: "projects/10-the-system/machine.ts",
@@ -19,7 +22,8 @@ const additions = [
     code: `if (command.name === "TICKET") {
       const tickets = (state.tickets ?? 0) + 1
       return { state: { ...state, tickets }, result: { type: "simple", value: [...command.args, tickets].join(" ") } }
-    }`,
+    }
+    if (command.name === "REPLY") return { state, result: JSON.parse(command.args[0]) }`,
   },
   {
     path: "projects/10-the-system/replica.ts",
@@ -87,3 +91,31 @@ test("project 11: the student's own field survives a snapshot and a restart", as
     expect(await pipeline(port, tickets(1))).toEqual(["+51\r\n"])
   })
 })
+
+test.each(["10", "11"])(
+  "project %s: a reply that cannot be encoded is an error, and the server goes on",
+  async (project) => {
+    const unsendable = [
+      '{ "type": "error", "value": "ERR the smallest transfer is \\u20ac1" }',
+      '{ "type": "array", "items": [{ "type": "bulk", "value": "\\u20ac" }] }',
+      '{ "type": "integer", "value": "0.5" }',
+      '{ "type": "error", "value": 5 }',
+      '"OK"',
+    ]
+
+    await withCleanUp(async (after) => {
+      const cluster = await openCluster(after, project, ["n1"])
+      cluster.heal()
+      const port = cluster.port(await cluster.leader())
+
+      for (const json of unsendable) {
+        const [reply, next] = await pipeline(port, [
+          ["REPLY", json],
+          ["SET", "k", "v"],
+        ])
+        expect(reply, json).toMatch(/^-ERR /)
+        expect(next).toBe("+OK\r\n")
+      }
+    })
+  },
+)

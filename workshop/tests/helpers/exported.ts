@@ -45,9 +45,17 @@ export class Exported {
   }
 
   /** Returns what the command prints. */
-  async expectSuccess(command: string): Promise<string> {
+  expectSuccess(command: string): Promise<string> {
+    return this.#expectExitCode(command, 0)
+  }
+
+  expectFailure(command: string): Promise<string> {
+    return this.#expectExitCode(command, 1)
+  }
+
+  async #expectExitCode(command: string, expected: number): Promise<string> {
     const { code, out, err } = await runToEnd(this.start(command))
-    expect(code, out + err).toBe(0)
+    expect(code, out + err).toBe(expected)
     return out
   }
 }

@@ -136,6 +136,13 @@ describe("with sealed solutions", () => {
     await runKit(student.path, "--with-reference 1,3,9,10")
     await student.expectSuccess(`export ${exported.path}`, "npm")
     expect(exported.read("projects/10-the-system/replica.reference.ts")).toContain("handleAll")
+
+    // Project 8 is not released, so only the student's own fuzzer comes along.
+    expect(exported.files().filter((file) => /fuzz|tools|08.*reference/.test(file))).toEqual([
+      "test/own-fuzzer.test.ts",
+    ])
+    expect(exported.read("package.json") + exported.read("README.md")).not.toMatch(/scripts\/(fuzz|simulate)/)
+    expect(exported.read("README.md")).toContain("project 8")
   })
 })
 

@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { readSkeletons } from "../../../../course/skeletons.ts"
@@ -5,7 +6,6 @@ import { writeFiles } from "../../../../lib/files.ts"
 import { freePort } from "../../../../lib/ports.ts"
 import { root } from "../../../../lib/root.ts"
 import { LightClone, Terminal, runToEnd } from "../../../helpers/clone.ts"
-import { codeOnPage } from "../../../helpers/code-on-page.ts"
 import { Exported } from "../../../helpers/exported.ts"
 import { studentProjectFiles } from "../../../helpers/student-work.ts"
 import { combineStyles } from "../../../test-runner/styles.ts"
@@ -29,7 +29,6 @@ test("a session opens", () => expect(toRequest({ name: "SESSION", args: ["OPEN"]
 test("a student's whole work is exported as they wrote it, has correct types, and passes its tests", async () => {
   writeFiles(clone.path, work)
   clone.write("projects/10-the-system/machine.test.ts", testOfFallback)
-  clone.write("projects/08-testing/fuzz.test.ts", codeOnPage("docs/learn/export.md", "Show that it is correct"))
   const exported = new Exported()
 
   await clone.expectSuccess(`export ${exported.path}`, "--project 11")
@@ -51,6 +50,37 @@ test("a student's whole work is exported as they wrote it, has correct types, an
   exported.install()
   await exported.expectSuccess("npm run typecheck")
   expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +3 passed \(3\)/)
+  await exported.expectSuccess("npm run simulate -- --seed 1 --runs 1")
+})
+
+test("an export's tests find a commit without a majority, even if the student's own properties find nothing", async () => {
+  writeFiles(clone.path, work)
+  clone.write("projects/08-testing/properties.ts", "export const properties = []\nexport const inspect = () => null\n")
+  clone.plant("commit-self-only")
+  const exported = new Exported()
+  await clone.expectSuccess(`export ${exported.path}`, "npm")
+  exported.install()
+
+  const report = await exported.expectFailure("npm test")
+  const [counterexample = "", repeat = ""] = /Leader Completeness[^]* npx (.*)/.exec(report) ?? expect.fail(report)
+  expect(counterexample.split("\n").length).toBeLessThan(40)
+  expect(await exported.expectFailure(repeat)).toContain(counterexample)
+
+  expect(await exported.expectFailure("npm run simulate -- --seed 1")).toContain("--runs 1")
+
+  // A Raft that does nothing violates no property, but must not pass either.
+  const idle = "export const step = (state) => ({ state, effects: [], because: [] })"
+  writeFiles(exported.path, [["projects/07-leader-election/index.ts", idle]])
+  expect(await exported.expectFailure("npm run fuzz -- --seed 1 --runs 1000")).toContain("a leader is elected")
+})
+
+test("with project 11's servers, the tests find a bug in a chapter", async () => {
+  clone.plant("read-no-quorum")
+  const exported = new Exported()
+  await clone.expectSuccess(`export ${exported.path} --project 11`, "npm")
+  exported.install()
+
+  expect(await exported.expectFailure("npm test")).toContain("Fresh Reads")
 })
 
 /** Begins an optional function of project 10 in an unusual style, and writes notes into two other files. */
@@ -87,7 +117,7 @@ test("after project 7, an export keeps the work that is begun, and npm start run
 
   exported.install()
   await exported.expectSuccess(`node "${nativeCompiler}"`)
-  await exported.expectSuccess("npm test -- projects")
+  await exported.expectSuccess("vitest run projects")
 
   const servers = exported.start("npm start")
   const terminal = new Terminal(servers)
@@ -110,6 +140,16 @@ test("after project 7, an export keeps the work that is begun, and npm start run
   }
 
   expect(await runToEnd(servers)).toMatchObject({ code: 0 })
+
+  // If one server has lost its data, the other two start without it.
+  rmSync(join(exported.path, "data/n3"), { recursive: true })
+  const survivors = exported.start("npm start")
+  survivors.stdin?.write("status\nquit\n")
+
+  const { code, out, err } = await runToEnd(survivors)
+  expect(code).toBe(0)
+  expect(out).toMatch(/n1 .*commitIndex \d+\nn2 .*commitIndex \d+\nn3 .*down/)
+  expect(out + err).not.toMatch(/delet/i)
 })
 
 test.each([
