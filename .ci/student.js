@@ -164,7 +164,7 @@ async function exportAndTest() {
 
     // This takes the place of `npm install`, so that the script needs no network.
     cpSync("node_modules", `${folder}/node_modules`, { recursive: true, dereference: true })
-    runNode(folder, "--import", "tsx", "scripts/fuzz.ts", "--seed", "1", "--runs", "100")
+    runNode(folder, "--import", "tsx", "test/fuzz.ts", "--seed", "1", "--runs", "100")
     runVitest(folder)
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -72,9 +72,7 @@ function locate(table: Table, key: string) {
   const row = hasFullSize(table) ? table[rowIndex] : undefined
   const bucket = row?.[bucketIndex]
   if (!row || !bucket) {
-    throw new TypeError(
-      "the state is not a table: begin with `emptyTable`, and change it only with `write` and `remove`",
-    )
+    throw new TypeError("the first argument must be a table: `emptyTable`, or a result of `write` or `remove`")
   }
 
   return { rowIndex, row, bucketIndex, bucket }

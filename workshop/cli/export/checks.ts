@@ -9,9 +9,9 @@ export type Check = "fuzzer" | "own fuzzer" | "simulator"
 
 /** The file in the template that runs each check. */
 export const checkFiles: Readonly<Record<Check, string>> = {
-  fuzzer: "scripts/fuzz.ts",
+  fuzzer: "test/fuzz.ts",
   "own fuzzer": "test/own-fuzzer.test.ts",
-  simulator: "scripts/simulate.ts",
+  simulator: "test/simulate.ts",
 }
 
 /** An export is readable, so in a kit it may contain only the solutions that the instructor has released. */

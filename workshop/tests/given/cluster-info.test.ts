@@ -12,8 +12,10 @@ const { clusterReply, stepWith, chapters, startNode, firstSaved } = await loadWi
 const step = stepWith(chapters)
 const n1 = startNode("n1", firstSaved(["n1", "n2", "n3"]))
 
+const address = { host: "127.0.0.1", port: 7000 }
+
 function stateOf(node: FullNode, connected = ["n2", "n3"]): string | undefined {
-  const peers = ["n2", "n3"].map((id) => ({ id, connected: connected.includes(id), queued: 0, dropped: 0 }))
+  const peers = ["n2", "n3"].map((id) => ({ id, address, connected: connected.includes(id), queued: 0, dropped: 0 }))
   const reply = clusterReply({}, node, peers, { name: "CLUSTER", args: ["INFO"] })
   return /cluster_state:(\w+)/.exec(JSON.stringify(reply))?.[1]
 }

@@ -1,6 +1,6 @@
 /**
- * Provided. A snapshot holds the store as project 1's `kv.ts` has laid it out. If that file has since been given another
- * layout, it would find no keys in the snapshot, and the server would go on as if nothing had ever been written.
+ * Provided. A snapshot holds the store as project 1's `kv.ts` has laid it out. If that file has since been given
+ * another layout, it might find no keys in the snapshot, and the server would go on as if nothing had been written.
  */
 import { machine } from "#10-the-system"
 import { isTable } from "../../../01-kv-server/given/table.ts"

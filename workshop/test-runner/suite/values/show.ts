@@ -35,8 +35,7 @@ class Verbatim {
  * Returns a copy of a value in which byte arrays print as text: `bytes "$2\r\nhi\r\n"` is more readable than a list of
  * numbers. Project 1's table prints as its keys and values.
  */
-function withText(original: unknown, depth: number): unknown {
-  const value = withoutBuckets(original)
+function withText(value: unknown, depth: number): unknown {
   if (types.isUint8Array(value)) {
     const text = formatBytes(value.subarray(0, options.maxStringLength))
     const more = value.length - options.maxStringLength
@@ -45,6 +44,10 @@ function withText(original: unknown, depth: number): unknown {
   }
 
   if (depth === 0 || typeof value !== "object" || value === null) return value
+
+  const contents = withoutBuckets(value)
+  if (contents !== value) return new Verbatim(`Table ${showOnOneLine(withText(contents, depth))}`)
+
   if (Array.isArray(value)) return value.map((item: unknown) => withText(item, depth - 1))
   if (Object.getPrototypeOf(value) !== Object.prototype) return value
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withText(item, depth - 1)]))

@@ -141,7 +141,7 @@ describe("with sealed solutions", () => {
     expect(exported.files().filter((file) => /fuzz|tools|08.*reference/.test(file))).toEqual([
       "test/own-fuzzer.test.ts",
     ])
-    expect(exported.read("package.json") + exported.read("README.md")).not.toMatch(/scripts\/(fuzz|simulate)/)
+    expect(exported.read("package.json") + exported.read("README.md")).not.toMatch(/test\/(fuzz|simulate)/)
     expect(exported.read("README.md")).toContain("project 8")
   })
 })

@@ -31,7 +31,7 @@ export const raft: ExtendedRaft = {
 }
 
 /**
- * What `scripts/fuzz.ts` examines. The extensions can hide a bug in the code below them. For example, a leader's no-op
+ * What `test/fuzz.ts` examines. The extensions can hide a bug in the code below them. For example, a leader's no-op
  * entry makes Figure 8 very rare. So that code is also fuzzed on its own.
  */
 export const fuzzTargets = {
@@ -119,7 +119,7 @@ function describeMessage(message: Message): string | undefined {
 /** For each waiting read, how many entries were committed when it arrived. A later run overwrites an earlier one's. */
 const committedAtArrival = new Map<number, number>()
 
-/** Any properties that `scripts/fuzz.ts` should check in addition to its own. */
+/** Any properties that `test/fuzz.ts` should check in addition to its own. */
 export const moreProperties: readonly Property[] = [
   {
     kind: "always",

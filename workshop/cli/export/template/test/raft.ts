@@ -5,8 +5,8 @@ import type { Property, Raft } from "../../../../../projects/08-testing/contract
 
 export const raft: Raft = { initialNode, step }
 
-/** What `scripts/fuzz.ts` examines. */
+/** What `test/fuzz.ts` examines. */
 export const fuzzTargets = { "the servers' Raft": raft }
 
-/** Any properties that `scripts/fuzz.ts` should check in addition to its own. */
+/** Any properties that `test/fuzz.ts` should check in addition to its own. */
 export const moreProperties: readonly Property[] = []

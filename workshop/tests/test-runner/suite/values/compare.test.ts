@@ -131,6 +131,6 @@ test("project 1's table is shown as keys and values", () => {
   const storeWith = (value: string) => ({ store: write(write(emptyTable, "a", "1"), "n", value), pad: "x".repeat(100) })
   const [expected, got] = describeDifference(storeWith("15"), storeWith("17"), false)
 
-  expect(expected).toMatch(/^store\.n: '17'\nin .*store: \{ a: '1', n: '17' \}/)
+  expect(expected).toMatch(/^store\.n: '17'\nin .*store: Table \{ a: '1', n: '17' \}/)
   expect(got).toMatch(/^store\.n: '15'\n/)
 })

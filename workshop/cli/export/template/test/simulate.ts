@@ -5,8 +5,8 @@
 import { createRandom, scheduleFaults, simulate } from "#09-simulation"
 import { properties } from "../../../../../solutions/08-testing/properties.ts"
 import { checkLinearizable } from "../../../../raft/linearizability/index.ts"
-import { faultRates, faultsOf } from "../../../../raft/simulation/plan.ts"
-import { raft } from "../test/raft.ts"
+import { faultRates, faultsOf, maxElections } from "../../../../raft/simulation/plan.ts"
+import { raft } from "./raft.ts"
 import { trySeeds } from "./seeds.ts"
 
 /** In milliseconds of virtual time. */
@@ -23,8 +23,11 @@ function run(seed: number): string | null {
   const { violation, history, statistics } = simulate(options)
   if (violation) return `${violation.property}: broken at ${(violation.at / 1_000).toFixed(3)} s.\n${violation.what}`
 
+  const elections = statistics.elections.length
+  if (elections > maxElections(rates, duration)) return `${elections} elections are more than the faults can explain.`
+
   totals.faults += faults.length
-  totals.elections += statistics.elections.length
+  totals.elections += elections
   totals.replies += statistics.operations.answered
 
   const verdict = checkLinearizable(history)
@@ -34,6 +37,6 @@ function run(seed: number): string | null {
   return `The clients' history ${whether} linearizable for key ${verdict.key}:\n${verdict.explanation}`
 }
 
-trySeeds({ script: "scripts/simulate.ts", title: `Simulating ${duration / 1_000} seconds`, defaultRuns: 20, run })
+trySeeds({ script: "test/simulate.ts", title: `Simulating ${duration / 1_000} seconds`, defaultRuns: 20, run })
 
 console.log(`No failure in ${totals.faults} faults, ${totals.elections} elections and ${totals.replies} replies.`)

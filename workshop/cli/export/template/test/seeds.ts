@@ -81,6 +81,10 @@ function withTimeLimit(run: () => string | null): string | null {
   } catch (error) {
     const isTimeout = String(error).includes("Script execution timed out")
     if (isTimeout) return `This run did not end within ${maxSeconds} seconds. Is there an infinite loop?`
-    return error instanceof Error ? (error.stack ?? error.message) : String(error)
+    return describeError(error)
   }
+}
+
+export function describeError(error: unknown): string {
+  return error instanceof Error ? (error.stack ?? error.message) : String(error)
 }
