@@ -252,7 +252,7 @@ group("11h", "The replica", () => {
       expected: "new entries",
       got: String(more),
     })
-    assertEqual(JSON.stringify(n1.machine), JSON.stringify(machine), "a configuration is committed: the machine")
+    assertEqual(n1.machine, machine, "a configuration is committed: the machine")
 
     n1.handle(request("b", "INCR n"))
     assertMatches(
