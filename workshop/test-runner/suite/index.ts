@@ -14,6 +14,7 @@ export { aside } from "./runs.ts"
 export { perProject, settings } from "./settings.ts"
 export { describeDifference } from "./values/difference.ts"
 export { show, showOnOneLine } from "./values/show.ts"
+export { withoutBuckets } from "./values/tables.ts"
 export { anything, classWith, objectWith, promiseOf, returns, type Shape } from "./shapes.ts"
 export { subject, wrapAsExport, type Shapes } from "./subject.ts"
 export { resetCallTrace, lastCall, recordCall } from "./call-trace.ts"
@@ -25,4 +26,3 @@ export { isNothingPending } from "#host/event-loop"
 
 // `test`, `forAll` and `forSeeds`, which also accept their old signatures, and the old names of the assertions.
 export * from "./compatibility.ts"
-export { withoutBuckets } from "./values/tables.ts"

@@ -1,5 +1,5 @@
 /** A simulated cluster whose servers run the student's replica and storage, on disks that can lose power. */
-import { fail, rethrow } from "#suite"
+import { describeDifference, fail, rethrow } from "#suite"
 import type { ServerId } from "../../../../projects/03-planning/contract.ts"
 import type { RespValue } from "../../../../projects/10-the-system/contract.ts"
 import type {
@@ -223,10 +223,11 @@ export class DiskCluster extends Network<FullNode, FullMessage> {
     this.#machines.set(node.lastApplied, known)
     if (known === machine) return
 
+    const [expected, got] = describeDifference(JSON.parse(machine), JSON.parse(known), false)
     fail("wrong-result", "two servers applied the same entries, but their machines differ", {
       scenario: `both have applied all entries up to ${node.lastApplied}; one of them is ${node.id}`,
-      expected: known,
-      got: machine,
+      expected,
+      got,
     })
   }
 
