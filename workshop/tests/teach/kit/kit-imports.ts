@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { isBuiltin, createRequire } from "node:module"
 import { dirname, join } from "node:path"
 import { expect } from "vitest"
+import { templateFolder } from "../../../cli/export/sources.ts"
 import { typeScriptFilesIn } from "../../../lib/files.ts"
 
 const read = (folder: string, path: string): string => readFileSync(join(folder, path), "utf8")
@@ -17,6 +18,9 @@ export function expectImportsToExist(kitFolder: string): void {
   const onlyInGeneratedCode = /\$|^#\d\d-|^\.\/(contract\.ts|tools\.js)$/
 
   function canImport(name: string, from: string): boolean {
+    // The command never runs an export's template, and copies such a file only once its solution is released.
+    if (from.startsWith(`${templateFolder}/`) && name.includes("/solutions/")) return true
+
     if (name.startsWith(".")) return existsSync(join(kitFolder, dirname(from), name))
     if (name.startsWith("#")) return existsSync(requireInKit.resolve(name))
     if (isBuiltin(name)) return true

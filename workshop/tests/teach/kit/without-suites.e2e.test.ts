@@ -7,6 +7,7 @@ import { needsSuites } from "../../../course/sealed/kit-commands.ts"
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { firstStepPassage } from "../../../course/spec.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
+import { git } from "../../../lib/git.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { root } from "../../../lib/root.ts"
 import { documents } from "../../../pages/book/pages.ts"
@@ -143,6 +144,15 @@ describe("with sealed solutions", () => {
     ])
     expect(exported.read("package.json") + exported.read("README.md")).not.toMatch(/test\/(fuzz|simulate)/)
     expect(exported.read("README.md")).toContain("project 8")
+
+    git(student.path, ["add", "solutions", "kit.json"])
+    git(student.path, ["commit", "--message", "Release solutions"])
+    await runKit(student.path, "--with-reference 8")
+
+    const withFuzzer = new Exported()
+    await student.expectSuccess(`export ${withFuzzer.path}`, "npm")
+    withFuzzer.install()
+    await withFuzzer.expectSuccess("npm run fuzz -- --seed 1 --runs 10")
   })
 })
 
