@@ -14,7 +14,8 @@ import { problemsIn } from "../verify/change-problems.ts"
 import { allChanges, type DiffChange } from "../verify/changes.ts"
 import { jobName, jobsOf, type Job } from "../verify/jobs.ts"
 import { findCatchers, judge, whySurvived, type StageVerdict, type Tally } from "../verify/judge.ts"
-import { runJobs, type Depth } from "../verify/run-jobs.ts"
+import type { Depth } from "../verify/depth.ts"
+import { runJobs } from "../verify/run-jobs.ts"
 import { safetyProblem } from "../verify/safety.ts"
 import { conclusiveKinds } from "../../test-runner/suite/protocol.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
@@ -28,7 +29,7 @@ interface VerifyOptions {
 }
 
 const leftOutIfQuick =
-  "--quick has run neither the required tests on the reference, nor the safety tests on the harmless bugs."
+  "--quick has left out the required tests on the reference, the safety tests on the harmless bugs, and most runs on the variants of earlier projects."
 
 /**
  * `workshop verify`: checks that the reference and the variants pass each suite, that the skeleton and the planted bugs
@@ -44,7 +45,7 @@ export async function verify(projectArgument: string | undefined, options: Verif
   for (const problem of problems) print(`${icon.fail} ${wrap(problem, 2)}`)
   if (problems.length > 0) return false
 
-  const jobs = wanted.flatMap((stage) => jobsOf(stage, depth === "full"))
+  const jobs = wanted.flatMap((stage) => jobsOf(stage, depth))
   if (bug !== undefined) return await verifyBug(jobs, bug, depth)
 
   const results = new Map<Job, readonly TestOutcome[]>()

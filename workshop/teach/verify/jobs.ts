@@ -14,6 +14,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { withCatchingTests, type PlantedBug } from "./catchers.ts"
 import { readCaughtBy } from "./caught-by.ts"
 import { codeWithOnlyRequiredWorkCorrect, requiredWorkOf, type RequiredWork } from "./required-work.ts"
+import type { Depth } from "./depth.ts"
 import { earlierVariants } from "./earlier.ts"
 import { firstStepsOf, type FirstStep } from "./first-steps.ts"
 import { codeBefore, lessonStepsOf, type LessonStepStart } from "./lesson-steps.ts"
@@ -44,19 +45,19 @@ export function jobName(job: Job): string {
   return `${n} ${job.kind}`
 }
 
-/** The jobs for a project, longest first. By default, variants that can be combined share a run. */
-export function jobsOf(stage: Stage, runsVariantsSeparately = false): readonly Job[] {
+/** The jobs for a project, longest first. Variants that can be combined share a run, except with `--full`. */
+export function jobsOf(stage: Stage, depth: Depth): readonly Job[] {
   const { bugs, variants } = loadMutants(stage)
   const caughtBy = readCaughtBy(stage)
   const requiredWork = requiredWorkOf(stage)
   const batchesOf = (all: readonly Variant[]) =>
-    runsVariantsSeparately ? all.map((variant) => [variant]) : combine(stage, all)
+    depth === "full" ? all.map((variant) => [variant]) : combine(stage, all)
 
   const jobs: Job[] = [{ stage, kind: "reference" }]
   for (const batch of batchesOf(variants)) {
     jobs.push({ stage, kind: "variants", variants: batch })
   }
-  for (const batch of batchesOf(earlierVariants(stage))) {
+  for (const batch of batchesOf(earlierVariants(stage, depth))) {
     jobs.push({ stage, kind: "variants", variants: batch, isEarlier: true })
   }
 

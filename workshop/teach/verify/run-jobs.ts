@@ -7,6 +7,7 @@ import { referenceSource, type CodeSource } from "../../test-runner/compile/code
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../../test-runner/run/suite-runner.ts"
 import { testsOnRoute } from "./required-work.ts"
+import type { Depth } from "./depth.ts"
 import { testsOnEarlier } from "./earlier.ts"
 import { testsOfFirstStep } from "./first-steps.ts"
 import { makeSkeletonRoot, sourceOf, type BugJob, type Job } from "./jobs.ts"
@@ -15,13 +16,6 @@ import { inParallel } from "../../lib/concurrency.ts"
 import { isOptional, testsOnlyProvidedCode } from "../../course/required.ts"
 import { isInExercise } from "../../test-runner/bundle/load-mutants.ts"
 import { readSpec } from "../../course/spec.ts"
-
-/**
- * How much `verify` tries. `quick` leaves out the required tests on the reference, which `npm test` runs, and the
- * safety tests on the bugs that must pass them, which takes every seed. `full` uses ten times as many seeds, and runs
- * the slow tests on variants too.
- */
-export type Depth = "quick" | "usual" | "full"
 
 type OnResult = (job: Job, tests: readonly TestOutcome[]) => void
 
@@ -144,7 +138,7 @@ function optionsFor(job: Job, depth: Depth, costs: Map<string, number>): Project
     return { ...briefOptions, select: (all) => testsUpTo(job, all), shouldStop }
   }
   if (job.kind === "variants" && job.isEarlier) {
-    return { ...briefOptions, select: (all) => testsOnEarlier(job.variants, full, all) }
+    return { ...briefOptions, select: (all) => testsOnEarlier(job.variants, depth, all) }
   }
 
   const isVariant = job.kind === "variants"
