@@ -408,18 +408,19 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     if (!(await passesInputsTogether(after))) return
 
     const { testCluster, diskOf } = await startOnDisks(after, { ...relaxedTiming, timeoutMs: 30_000 })
-    const wire = await testCluster.connect(await testCluster.leader())
+    const leaderId = await testCluster.leader()
+    const wire = await testCluster.connect(leaderId)
     await wire.command("SET", "n", "0")
 
-    const fsyncs = (): number => testCluster.runningIds.reduce((sum, id) => sum + diskOf(id).fsyncs, 0)
-    const before = fsyncs()
+    // The followers' saves do not count, since project 5 allows a leader to send one entry at a time.
+    const before = diskOf(leaderId).fsyncs
     wire.send(request("INCR", "n").repeat(300))
     for (let i = 0; i < 300; i++) await wire.reply()
 
-    const saves = fsyncs() - before
+    const saves = diskOf(leaderId).fsyncs - before
     assertTrue(saves <= 100, {
       scenario: "300 INCRs sent at once to a three-server cluster",
-      expected: "at most 100 saves in total",
+      expected: "at most 100 saves on the leader",
       got: String(saves),
     })
   })

@@ -3,7 +3,7 @@
  *
  * `tests/support/replica/driver.ts` explains how a test gives inputs to a replica and checks the results.
  */
-import { test, group, assertEqual } from "#suite"
+import { test, group, assertEqual, remark } from "#suite"
 import { appendEntriesFrom, formatRequest, heartbeatTimeout, request, successFrom } from "../../support/inputs.ts"
 import { errorWith, formatReplies, formatReply } from "../../support/replica/replies.ts"
 import { once, open } from "../../support/store/requests.ts"
@@ -15,6 +15,8 @@ const long = "x".repeat(300)
 
 group("11h", "Limits", () => {
   test("11h.58", "a write that does not fit is refused, and fits as soon as keys are deleted", { rules: [66] }, () => {
+    if (!storesEachValueOnce()) return
+
     const n1 = leaderWithRoomForOne()
     n1.handleTogether(
       request("a", `SET one ${long}`),
@@ -67,6 +69,8 @@ group("11h", "Limits", () => {
   })
 
   test("11h.60", "a store that is too large already can still shrink", { rules: [66] }, () => {
+    if (!storesEachValueOnce()) return
+
     const snapshotSource = soleLeader({ chapters: ["snapshots"], compactAt: 4 })
     for (let i = 0; i < 12; i++) snapshotSource.handle(request("a", `SET k${i} ${long}`))
 
@@ -83,6 +87,8 @@ group("11h", "Limits", () => {
   })
 
   test("11h.61", "KEYS is refused while the store has too many keys", { rules: [66] }, () => {
+    if (!storesEachValueOnce()) return
+
     const n1 = soleLeader({ chapters: ["reads"], limits: { maxKeys: 1 } })
     n1.handleTogether(request("o", open), heartbeatTimeout)
     n1.ignoreResults()
@@ -159,6 +165,8 @@ group("11h", "Limits", () => {
     "the limits apply when an entry is applied, on the leader and on followers alike",
     { rules: [66] },
     () => {
+      if (!storesEachValueOnce()) return
+
       const limits = { maxState: emptyStoreLength() + 500, maxKeys: 1 }
       const requests = [
         `SET one ${long}`,
@@ -186,6 +194,8 @@ group("11h", "Limits", () => {
   )
 
   test("11h.66", "KEYS is refused if the keys and the pattern are both long", { rules: [66] }, () => {
+    if (!storesEachValueOnce()) return
+
     const maxState = emptyStoreLength() + 2_000
     const n1 = soleLeader({ chapters: ["reads"], limits: { maxState } })
     const key = "k".repeat(1_000)
@@ -211,6 +221,26 @@ group("11h", "Limits", () => {
     assertEqual(replyTexts, formatReplies(expected), scenario)
   })
 })
+
+/**
+ * Whether the student's store has two strings for each key, and nothing of what was overwritten or deleted. Project 1
+ * allows any state, such as a list of all writes. But the provided `keysIn` cannot count the keys in that, and no DEL
+ * makes room in it.
+ */
+function storesEachValueOnce(): boolean {
+  const stringsAfter = (...lines: readonly string[]): number => {
+    const n1 = soleLeader()
+    for (const line of lines) n1.handle(request("a", line))
+    return JSON.stringify(n1.machine.store).match(/"[^"]*"/g)?.length ?? 0
+  }
+
+  const empty = stringsAfter()
+  const isLikeTable = empty <= 1 && stringsAfter("SET a 1", "SET b 2", "SET a 3", "DEL b") === empty + 2
+  if (!isLikeTable) {
+    remark("Some tests of rule 66 have judged nothing, since your store differs from the provided table.")
+  }
+  return isLikeTable
+}
 
 const emptyStoreLength = (): number => JSON.stringify(soleLeader().machine.store).length
 

@@ -111,6 +111,13 @@ const rolesOfN3 = {
   "being added": { voters: servers(2) },
 }
 
+/** Returns the data of a snapshot in which the key `long` has this value. */
+function snapshotWith(value: string): string {
+  const source = soleLeader()
+  source.handle(request("a", `SET long ${value}`))
+  return JSON.stringify(source.machine)
+}
+
 interface LeaderOptions {
   readonly snapshotLength?: number
   readonly roleOfN3?: keyof typeof rolesOfN3
@@ -126,12 +133,9 @@ class Leader {
   readonly #trace: string[]
 
   constructor({ snapshotLength = maxChunk + 1, roleOfN3 = "a voter", moreChapters = [] }: LeaderOptions = {}) {
-    const snapshotSource = soleLeader()
-    snapshotSource.handle(request("a", "SET long x"))
-    const padding = "x".repeat(snapshotLength - JSON.stringify(snapshotSource.machine).length)
-    snapshotSource.handle(request("a", `SET long x${padding}`))
+    const padding = "x".repeat(snapshotLength - snapshotWith("x").length)
     const saved = savedStateWith({ currentTerm: 1, log: compacted({ index: 10, term: 1 }), ...rolesOfN3[roleOfN3] })
-    const snapshot = { ...saved.snapshot, data: JSON.stringify(snapshotSource.machine) }
+    const snapshot = { ...saved.snapshot, data: snapshotWith(`x${padding}`) }
 
     // Switch the membership chapter on only where it is needed, since it would end a joint configuration.
     const chapters: readonly Chapter[] = roleOfN3 === "being added" ? ["snapshots", "membership"] : ["snapshots"]

@@ -19,14 +19,14 @@ export function openIn(folder: Folder, id: ServerId = "n1", voters: readonly Ser
 
 /**
  * Returns the fields by which a restored node is compared, the persistent ones first. A follower's nextIndex and
- * matchIndex are left out, since they may have any value.
+ * matchIndex are left out, since they may have any value, and project 3's `initialNode` may reorder the voters.
  */
 export function comparedFieldsOf(node: RaftNode): object {
   const { currentTerm, votedFor, log, id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted } =
     node
   const entries = log.entries.map(({ term, command }) => ({ term, command }))
   const base = { index: log.base.index, term: log.base.term }
-  const volatile = { id, voters, oldVoters, role, leader, commitIndex, lastApplied, votesGranted }
+  const volatile = { id, voters: voters.toSorted(), oldVoters, role, leader, commitIndex, lastApplied, votesGranted }
   return { currentTerm, votedFor, log: { entries, base }, ...volatile }
 }
 
