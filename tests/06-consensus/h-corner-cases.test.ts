@@ -28,7 +28,8 @@ group("6h", "Corner cases", () => {
     assertAppliedInOneStep({ entries: 350 })
   })
 
-  test("6h.3", "20000 entries are committed and applied in one step", { rules: [3, 6] }, () => {
+  // Project 4 lets `entriesFrom` copy the log, and a student may call it for each entry. That takes about a second.
+  test("6h.3", "20000 entries are committed and applied in one step", { rules: [3, 6], timeFactor: 4 }, () => {
     assertAppliedInOneStep({ entries: 20_000 })
   })
 

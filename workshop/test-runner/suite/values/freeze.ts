@@ -1,6 +1,6 @@
 /**
  * Recursively freezes plain data, so that code that mutates an argument throws on the offending line. Buffers and
- * sockets are not frozen.
+ * sockets are not frozen, and of a huge array only the items are.
  *
  * Nested objects that are already frozen are skipped, because a state shares most of them with the previous state. The
  * fields of `value` itself are visited even if it is frozen, because a project may have called `Object.freeze` on its
@@ -20,12 +20,27 @@ export function deepFreeze<T>(value: T): T {
 function freezeAll<T>(value: T): void {
   if (typeof value !== "object" || value === null || Object.isFrozen(value) || !isPlain(value)) return
 
+  if (Array.isArray(value)) return freezeArray(value)
+
   Object.freeze(value)
-  if (Array.isArray(value)) {
-    freezeItems(value)
-  } else {
-    for (const key in value) freezeAll(value[key]) // faster than `Object.values`
-  }
+  for (const key in value) freezeAll(value[key]) // faster than `Object.values`
+}
+
+/**
+ * V8 copies a frozen array item by item, which takes many times as long as copying any other. With a huge one, code
+ * that is fast enough everywhere else would exceed its time limit. Code that modifies a log also does so to short ones.
+ */
+const maxFrozenLength = 1_000
+
+/** The huge arrays whose items have been frozen. */
+const visited = new WeakSet<readonly unknown[]>()
+
+function freezeArray(items: readonly unknown[]): void {
+  if (items.length <= maxFrozenLength) Object.freeze(items)
+  else if (visited.has(items)) return
+  else visited.add(items)
+
+  freezeItems(items)
 }
 
 /** The last long array whose items were frozen. */

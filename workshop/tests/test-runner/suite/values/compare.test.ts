@@ -66,6 +66,13 @@ test("a state that a project froze at the top is frozen all the way down", () =>
   expect(Object.isFrozen(state.log.entries)).toBe(true)
 })
 
+test("of a huge array, only the items are frozen, since a frozen array is slow to copy", () => {
+  const { entries } = deepFreeze({ entries: Array.from({ length: 20_000 }, () => ({ term: 1 })) })
+
+  expect(Object.isFrozen(entries)).toBe(false)
+  expect(entries.every((entry) => Object.isFrozen(entry))).toBe(true)
+})
+
 const entries = Array.from({ length: 90 }, (_, i) => ({ term: 1, command: `x=${i}` }))
 const text = "abcdefghij".repeat(200)
 const indexes = Object.fromEntries(entries.map((_, i) => [`n${i}`, 1]))
