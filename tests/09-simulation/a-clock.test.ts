@@ -39,7 +39,8 @@ const timeFactor = 10
 /**
  * Returns a function to call once for each of the next `total` operations. That function fails the test as soon as the
  * operations are too far behind to finish within their budget. Without this early failure, a slow clock would use
- * up the whole time limit in every run of the suite.
+ * up the whole time limit in every run of the suite. So would a clock whose callbacks never end, because its time
+ * stands still.
  */
 function createPacer(total: number, scenario: string): () => void {
   const start = cpuTime()
@@ -49,6 +50,11 @@ function createPacer(total: number, scenario: string): () => void {
 
   return () => {
     done++
+    if (done > total) {
+      const due = total.toLocaleString("en-US")
+      assertTrue(false, { scenario, expected: `${due} calls of these callbacks`, got: `more than ${due}` })
+    }
+
     if (performance.now() < nextMeasurement) return
     nextMeasurement = performance.now() + paceIntervalMs
 
