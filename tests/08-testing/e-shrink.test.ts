@@ -44,7 +44,7 @@ function assertShrinks(raft: Raft, schedule: Schedule, properties: readonly Prop
   const { property } = whole.violation
 
   const small = project.shrink(raft, schedule, properties)
-  const scenario = `${description}\n${formatSchedule(schedule, 12)}\nwhich breaks "${property}", shrunk to\n${formatSchedule(small)}`
+  const scenario = `${description}\n${formatSchedule(schedule)}\nwhich breaks "${property}", shrunk to\n${formatSchedule(small)}`
   const again = replay(raft, small, properties)
   assertEqual(small.servers, schedule.servers, `${scenario}\nthe number of servers`)
   assertEqual(again.violation?.property ?? null, property, `${scenario}\nthe property that it breaks`)
@@ -297,7 +297,7 @@ group("8e", "Shrinking", () => {
       const schedule = findViolatingSchedule(first.raft, 2)
       const text = JSON.stringify(schedule)
       const small = project.shrink(first.raft, schedule)
-      const label = `planted bug: ${first.id}\n${formatSchedule(schedule, 12)}\nshrunk to\n${formatSchedule(small)}`
+      const label = `planted bug: ${first.id}\n${formatSchedule(schedule)}\nshrunk to\n${formatSchedule(small)}`
       assertEqual(
         small,
         project.shrink(first.raft, schedule, project.properties),

@@ -35,9 +35,6 @@ export function formatAction(action: Action): string {
     : `${action.type} ${action.server}`
 }
 
-/** The last lines of a schedule, or all of it if it is short. */
-export function formatSchedule({ servers, actions }: Schedule, lines = 25): string {
-  const omission = actions.length > lines ? [`… ${actions.length - lines} actions …`] : []
-  const last = actions.slice(-lines).map(formatAction)
-  return [`a new cluster of ${servers}`, ...omission, ...last].join("\n")
+export function formatSchedule({ servers, actions }: Schedule): string {
+  return [`a new cluster of ${servers}`, ...actions.map(formatAction)].join("\n")
 }

@@ -47,17 +47,25 @@ export class Crashes<S extends TermAndVote> {
     return this.#store.open(this.disk(files)).saved
   }
 
+  /** Whether the restored state is in `allowed`. */
+  isAllowed(got: S, allowed: readonly S[]): boolean {
+    return allowed.some((state) => this.#store.isSame(got, state))
+  }
+
+  /** Returns the texts that show where a restored state differs from a saved one. */
+  describeDifference(got: S, saved: S): readonly [expected: string, got: string] {
+    const { comparedFieldsOf, restarted = (state) => state } = this.#store
+    return describeDifference(comparedFieldsOf(got), comparedFieldsOf(restarted(saved)), false)
+  }
+
   /** Fails unless the restored state is in `allowed`. */
   checkRestored(got: S, allowed: readonly S[], scenario: string): void {
-    const { isSame, comparedFieldsOf, restarted = (saved) => saved } = this.#store
-    if (allowed.some((state) => isSame(got, state))) return
+    if (this.isAllowed(got, allowed)) return
 
-    const differences = allowed.map((state) =>
-      describeDifference(comparedFieldsOf(got), comparedFieldsOf(restarted(state)), false),
-    )
+    const differences = allowed.map((state) => this.describeDifference(got, state))
     const alternatives = new Set(differences.map(([expectedText]) => expectedText))
     const expected = [...alternatives].join("\nor ")
-    const [, gotText = show(comparedFieldsOf(got))] = differences[0] ?? []
+    const [, gotText = show(this.#store.comparedFieldsOf(got))] = differences[0] ?? []
     assertTrue(false, { scenario, expected, got: gotText })
   }
 

@@ -1,10 +1,8 @@
 /** Shows what a student's code has left on the simulated disk. */
-import { inFull } from "#suite"
 import type { Files } from "./disk.ts"
 
-/** The files of a hand-written test are shown whole. Other tests write megabytes, of which a failure shows the end. */
-const shown = { lines: 20, characters: 400 }
-const shownInFull = { lines: 100, characters: 1_000 }
+/** Some tests write megabytes, and a binary format has no lines. Of a longer line, only both ends are of use. */
+const maxLineLength = 500
 
 export function formatFiles(files: Files): string {
   return [...files].flatMap(([name, bytes]) => formatFile(name, bytes)).join("\n") || "none"
@@ -18,14 +16,12 @@ function formatFile(name: string, bytes: Uint8Array): readonly string[] {
   const ending = text.endsWith("\n") ? "" : ", and no newline at its end"
   const heading = `${name} has ${bytes.length} bytes${ending}`
 
-  const limits = inFull() ? shownInFull : shown
-  const numbered = lines.map((line, i) => `${i + 1}│ ${formatLine(line, limits.characters)}`)
-  return [heading, ...numbered.slice(-limits.lines)]
+  return [heading, ...lines.map((line, i) => `${i + 1}│ ${formatLine(line)}`)]
 }
 
-function formatLine(line: string, maxLength: number): string {
-  const half = maxLength / 2
-  const abridged = line.length > maxLength ? `${line.slice(0, half)} … ${line.slice(-half)}` : line
+function formatLine(line: string): string {
+  const half = maxLineLength / 2
+  const abridged = line.length > maxLineLength ? `${line.slice(0, half)} … ${line.slice(-half)}` : line
 
   // A crash may leave zeros in a file, and a binary format has other bytes that a terminal cannot show.
   return abridged.replaceAll(/\p{Cc}/gu, "·")

@@ -7,10 +7,10 @@
  * Most runs are random. The others follow a script, with large logs, commands, clusters or numbers: see `scales.ts`.
  */
 import * as z from "zod"
-import { test, TestFailure, fail, inFull, lastCall, perProject, settings, type TestOptions } from "#suite"
+import { test, TestFailure, fail, lastCall, perProject, settings, type TestOptions } from "#suite"
 import type { SafetyId } from "../../../workshop/course/safety.ts"
 import { hasCode } from "../../../workshop/lib/files.ts"
-import type { CallTrace } from "../../../workshop/test-runner/suite/protocol.ts"
+import { slowOrEndless, type CallTrace } from "../../../workshop/test-runner/suite/protocol.ts"
 import {
   beginExample,
   currentRun,
@@ -120,15 +120,7 @@ export function defineSafetyTests<T extends Observation>({ runs, invariants, ...
   }
 }
 
-/** A failure shows the first `beforeGap` lines of a long trace, and enough of its last lines to make up `total`. */
-const linesShown = { total: 60, beforeGap: 20 }
-
-function formatTrace(trace: Trace): string {
-  const lines = trace.map((line) => line())
-  const omitted = inFull() ? 0 : lines.length - linesShown.total
-  if (omitted > 1) lines.splice(linesShown.beforeGap, omitted, `… ${omitted} steps …`)
-  return lines.join("\n")
-}
+const formatTrace = (trace: Trace): string => trace.map((line) => line()).join("\n")
 
 /** A run whose last step violates at least one invariant. */
 interface UnsafeRun<T> {
@@ -238,7 +230,7 @@ class SharedRuns<T extends Observation> {
 
       const failure = new TestFailure({
         kind: "cpu-timeout",
-        summary: "your code did not return within the time limit for infinite loops",
+        summary: `your code did not return within the time limit: ${slowOrEndless}`,
       })
       this.firstError ??= { failure, forLab: currentRun() }
       this.#pending.shift()

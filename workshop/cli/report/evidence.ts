@@ -16,12 +16,13 @@ export function evidenceOf(test: TestOutcome): readonly Detail[] {
   const aboutCode: readonly Detail[] = [
     ["called", called.join(", ")],
     ["ran", describeFunctionsRun(test).join("\n")],
+    ["unused", describeUnused(test)],
   ]
   return [...details, ...aboutCode.filter(([, text]) => text !== "")]
 }
 
 function describeFunctionsRun(test: TestOutcome): readonly string[] {
-  const { active, idle, elsewhere, unused } = functionsRunIn(test)
+  const { active, idle, elsewhere } = functionsRunIn(test)
   const ran = [...active, ...idle]
 
   // These come from other projects, or from a project in Python or Go, which has no probes.
@@ -33,7 +34,11 @@ function describeFunctionsRun(test: TestOutcome): readonly string[] {
     ["returned nothing: ", formatFunctions(idle)],
     [ran.length > 0 ? "other parts: " : "", otherParts.join(", ")],
     ["at other times: ", formatFunctions(elsewhere)],
-    ["never runs, as nothing calls or registers it: ", formatFunctions(unused)],
   ] as const
   return lines.filter(([, list]) => list !== "").map(([label, list]) => label + list)
+}
+
+function describeUnused(test: TestOutcome): string {
+  const { unused } = functionsRunIn(test)
+  return unused.length === 0 ? "" : `${formatFunctions(unused)}, which nothing calls or registers`
 }

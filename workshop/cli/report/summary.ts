@@ -22,8 +22,8 @@ import {
 } from "../../lib/text/style.ts"
 import { doesNotLoad, isWrong, passes, splitOutcome, type TestOutcome } from "../../test-runner/run/outcome.ts"
 import { type TypeProblem, isRelevantTo } from "../../test-runner/compile/type-problems.ts"
-import { formatShare, formatNotRun, formatSummary } from "./report.ts"
-import { formatFailure, type RuleStyle } from "./failure.ts"
+import { formatShare, formatNextStep, formatNotRun, formatSummary, type Mode } from "./report.ts"
+import { formatFailure } from "./failure.ts"
 import type { TestOutput, RunRecord } from "../../test-runner/run-record.ts"
 import { stateInModules } from "../../test-runner/diagnosis/module-state.ts"
 import { projectsInUse } from "../../test-runner/progress/project-fallbacks.ts"
@@ -36,28 +36,50 @@ export function firstFailure({ next }: Pick<RunRecord, "next">): TestOutcome | u
   return next.kind === "fix" ? next.test : undefined
 }
 
-/** Whether to list all type errors, or else how the student can ask for them. */
-type TypeErrors = "all" | "press f" | "add --types"
-
 export interface SummaryStyle {
-  readonly rules: RuleStyle
-  readonly types: TypeErrors
+  readonly mode: Mode
+  /** The lines that the failure and everything below it should fit into. With `Infinity`, nothing is left out. */
+  readonly rows: number
+  readonly listsTypeErrors: boolean
   /** False if what the student's code has printed is on the screen already. */
   readonly showsOutput: boolean
 }
 
-/** Returns the lines of the summary. The failure comes after the output, so that it is the last to scroll away. */
-export function formatResults(record: RunRecord, { rules, types, showsOutput }: SummaryStyle): readonly string[] {
+/**
+ * Returns the lines of the summary, down to the advice on what to do next. The failure comes after the output, so that
+ * it is the last to scroll away.
+ */
+export function formatResults(record: RunRecord, style: SummaryStyle): readonly string[] {
   const { outcome } = record
   const first = firstFailure(record)
-  const output = showsOutput ? formatOutput(record, first) : []
-  const failure = first ? formatFailure(first, outcome, rules) : formatRemarks(record)
-  if (doesNotLoad(outcome)) return withGap([...failure, ...output])
+  const output = style.showsOutput ? formatOutput(record, first) : []
+  const whole = first ? formatFailure(first, outcome, Infinity) : formatRemarks(record)
+  if (doesNotLoad(outcome)) return [...withGap([...whole, ...output]), ...formatNextStep(record, style.mode)]
 
-  const findings = describeFindings(record).flatMap((text) => formatWarning(text).split("\n"))
-  const sections = [formatChanges(record), output, failure, [...findings, ...formatTypeErrors(record, types)]]
-  return [...sections.flatMap(withGap), ...formatProgress(record)]
+  const above = [formatChanges(record), output].flatMap(withGap)
+  const uncut = [...withGap(whole), ...formatFooter(record, style)]
+  if (!first || uncut.length <= style.rows) return [...above, ...uncut]
+
+  const footer = formatShortFooter(record, style)
+  return [...above, ...formatFailure(first, outcome, style.rows - footer.length), ...footer]
 }
+
+/** What follows the failure: findings, type errors, the progress and the next step. */
+function formatFooter(record: RunRecord, style: SummaryStyle, isFailureShortened = false): readonly string[] {
+  const warnings = [...formatFindings(record), ...formatTypeErrors(record, style, Infinity)]
+  return [...withGap(warnings), ...formatProgress(record), ...formatNextStep(record, style.mode, isFailureShortened)]
+}
+
+/** The footer of a failure that is shortened. In watch mode, it leaves as much of the screen as it can to that. */
+function formatShortFooter(record: RunRecord, style: SummaryStyle): readonly string[] {
+  if (style.mode === "once") return ["", ...formatFooter(record, style, true)]
+
+  const warnings = [...formatFindings(record), ...formatTypeErrors(record, style, 1)]
+  return [...warnings, ...formatProgress(record).slice(-1), ...formatNextStep(record, style.mode, true)]
+}
+
+const formatFindings = (record: RunRecord): readonly string[] =>
+  describeFindings(record).flatMap((text) => formatWarning(text).split("\n"))
 
 /** Like `formatResults`, but with a notice in place of the first failure and all that is about it. */
 export function formatResultsWithNotice(record: RunRecord, notice: readonly string[]): readonly string[] {
@@ -152,16 +174,17 @@ function describePassingAlone(record: RunRecord): readonly string[] {
 
 /**
  * Formats the type errors. They are counted in one line, because code with type errors may well pass its tests. Beside
- * a failure, those that are also wrong at run time are listed.
+ * a failure, up to `maxListed` of those that are also wrong at run time are listed.
  */
-function formatTypeErrors(record: RunRecord, types: TypeErrors): readonly string[] {
+function formatTypeErrors(record: RunRecord, style: SummaryStyle, maxListed: number): readonly string[] {
   const { typeProblems } = record
   const { failure } = firstFailure(record) ?? {}
   if (typeProblems.length === 0) return []
-  if (types === "all") return formatTypeProblems(typeProblems)
+  if (style.listsTypeErrors) return formatTypeProblems(typeProblems)
 
-  const listed = typeProblems.filter((problem) => failure && isRelevantTo(problem, failure))
-  const total = `${yellow("!")} ${count(typeProblems.length, "type error")} (${types} for a list)`
+  const listed = typeProblems.filter((problem) => failure && isRelevantTo(problem, failure)).slice(0, maxListed)
+  const howToList = style.mode === "watch" ? "press f" : "add --types"
+  const total = `${yellow("!")} ${count(typeProblems.length, "type error")} (${howToList} for a list)`
   if (listed.length === 0) return [`${total}; the tests run all the same`]
   if (listed.length === typeProblems.length) return formatTypeProblems(listed)
   return [`${total}, including:`, ...listed.flatMap(formatTypeProblem)]

@@ -1,5 +1,6 @@
 /** Draws a full screen of text in the terminal, for `workshop test --watch`. */
 import { print } from "./output.ts"
+import { defaultRows } from "./style.ts"
 
 // ANSI escape sequences.
 const clearAll = "\x1b[2J"
@@ -16,7 +17,7 @@ export class Screen {
 
   /** In lines. */
   get height(): number {
-    return this.isTerminal ? process.stdout.rows || 24 : Infinity
+    return this.isTerminal ? process.stdout.rows || defaultRows : Infinity
   }
 
   /**

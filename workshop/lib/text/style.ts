@@ -14,6 +14,7 @@ export const icon = {
 export const { bold, dim, red, green, yellow, cyan } = colours
 
 const defaultColumns = 80
+export const defaultRows = 24
 const maxColumns = 110
 
 /** The terminal's width, up to a limit, since long lines are hard to read. */

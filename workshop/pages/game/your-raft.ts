@@ -45,7 +45,7 @@ export async function tryOnYours(level: Level, raftPair: RaftPair, moves: readon
     return {
       trial: null,
       outcome: "breaks",
-      text: "Your Raft did not finish within two seconds, the time limit for infinite loops.",
+      text: "Your Raft did not finish within two seconds: it is too slow, or in an infinite loop.",
     }
   }
 

@@ -34,7 +34,7 @@ export function searchAgain(testing: Testing, raft: Raft, { servers, seed, isPro
 
   const result = isProgram ? { value: search() } : runWithin(search, batchLimitMs)
   if (!result) {
-    throw new UsageError("the search did not end within the time limit for infinite loops. Try npx workshop search")
+    throw new UsageError("the search did not end within its time limit. Try npx workshop search")
   }
   return result.value ?? { kind: "nothing", schedules }
 }

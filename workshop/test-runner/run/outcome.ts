@@ -143,18 +143,25 @@ function withLessonStep(outcome: SuiteOutcome, test: TestOutcome): FailureInLess
   return { ...ordered, test, lessonStep }
 }
 
+/** A scenario with more lines than this is a run, usually a whole cluster's, which takes longer to understand. */
+const maxStepsOfSmallTest = 10
+
 /**
- * A suite begins each step with its simplest tests, so this is the first of the failed tests, with two exceptions.
+ * A suite begins each step with its simplest tests, so this is the first of the failed tests, with three exceptions.
  * @param failed  in the order of the page
  */
 function simplestOf(outcome: SuiteOutcome, failed: readonly TestOutcome[]): TestOutcome | undefined {
   const isHandWritten = ({ failure }: TestOutcome): boolean => failure?.isGenerated !== true
 
+  const isSmall = (test: TestOutcome): boolean =>
+    isHandWritten(test) && (test.failure?.scenario ?? "").split("\n").length <= maxStepsOfSmallTest
+
   // Many tests check every step against all rules. The title of one that has come across the mistake by accident would
   // lead the student astray.
   const isOnTopic = (test: TestOutcome): boolean => brokenRules(outcome, test).some((rule) => test.rules.includes(rule))
 
-  return prefer(prefer(failed, isHandWritten), isOnTopic)[0]
+  const easiestToRead = prefer(prefer(failed, isSmall), isHandWritten)
+  return prefer(easiestToRead, isOnTopic)[0]
 }
 
 /**

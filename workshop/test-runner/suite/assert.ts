@@ -6,7 +6,7 @@
  */
 import { clip } from "../../lib/text/style.ts"
 import { isEqual, isMatch, rejectEmptyPattern } from "./values/compare.ts"
-import { describeDifference } from "./values/difference.ts"
+import { describeDifference, withoutContext } from "./values/difference.ts"
 import { TestFailure, fail, toTestFailure } from "./failure.ts"
 import type { Failure } from "./protocol.ts"
 import { show } from "./values/show.ts"
@@ -76,8 +76,7 @@ function failComparison(
   prefix = "",
   more: Partial<Failure> = {},
 ): never {
-  // `describeDifference` may add the whole value in a second line, which the summary leaves out.
-  const inShort = (text: string) => clip(text.replace(/\nin .*$/, ""), 100)
+  const inShort = (text: string) => clip(withoutContext(text), 100)
   return fail("wrong-result", `expected ${inShort(expected)}, got ${prefix}${inShort(got)}`, {
     ...more,
     scenario,

@@ -3,10 +3,11 @@ import { stackOf } from "#host/runtime"
 import { dirname, join, relative, sep } from "#host/files"
 import { framesOf } from "../../lib/text/stack.ts"
 import { stages } from "../../course/stages.ts"
+import { shortenSteps } from "../../lib/text/steps.ts"
 import { clip } from "../../lib/text/style.ts"
 import { formatCall, running, type Call } from "./calls.ts"
 import { typeMismatchFailure } from "./type-mismatches.ts"
-import type { Failure, FailureKind } from "./protocol.ts"
+import { slowOrEndless, type Failure, type FailureKind } from "./protocol.ts"
 import { settings } from "./settings.ts"
 import { show } from "./values/show.ts"
 import { StoppedLoop } from "../../lib/host/stopped-loop.ts"
@@ -83,6 +84,23 @@ export function withCallAsScenario(error: TestFailure): TestFailure {
   const { call, failure, cause } = error
   if (call === undefined || failure.scenario !== undefined || failure.kind === "not-written") return error
   return new TestFailure({ ...failure, scenario: formatCall(call) }, cause)
+}
+
+/**
+ * The most that a failure reports of its files, its traffic and, unless the student has asked for that one test, its
+ * scenario. This only limits the size of the report. How much of it is shown is up to `../diagnosis/shorten.ts`.
+ */
+const reportedSpace = { rows: 100, width: 500 }
+
+export function withinSizeLimit(error: TestFailure): TestFailure {
+  const { scenario, files, traffic } = error.failure
+  const limited = {
+    ...error.failure,
+    ...(scenario !== undefined && !settings().inFull && { scenario: shortenSteps(scenario, reportedSpace) }),
+    ...(files !== undefined && { files: shortenSteps(files, reportedSpace) }),
+    ...(traffic !== undefined && { traffic: shortenSteps(traffic, reportedSpace) }),
+  }
+  return Object.assign(new TestFailure(limited, error.cause, error.call), { stack: error.stack })
 }
 
 /**
@@ -196,7 +214,7 @@ function stoppedLoopFailure({ isCertain }: StoppedLoop, label: string | undefine
   const name = label === undefined ? "your code" : `\`${label}\``
   const failure: Failure = {
     kind: "cpu-timeout",
-    summary: `${name} did not return within the time limit for infinite loops${isCertain ? "" : " on this device"}`,
+    summary: `${name} did not return within the time limit${isCertain ? "" : " on this device"}: ${slowOrEndless}`,
     ...(label !== undefined && { functionName: label }),
   }
   return isCertain ? failure : { ...failure, isCutShort: true }

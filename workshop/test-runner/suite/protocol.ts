@@ -10,7 +10,7 @@ export const failureKinds = [
   "mutated", // a function modified one of its arguments
   "missing", // a missing export, or one of the wrong kind
   "load", // the project does not load: a syntax error, a failing import
-  "cpu-timeout", // the code used up its CPU time, as an infinite loop does
+  "cpu-timeout", // the code used up its CPU time: it is too slow, or in an infinite loop
   "deadlock", // the test is waiting, but no timer or I/O is pending that could end the wait
   "wait-timeout", // the test timed out while waiting. On a busy machine, this can also happen to correct code
   "crashed", // the process died
@@ -179,6 +179,9 @@ export interface TimeLimits {
   /** Time to wait for a reply. */
   readonly waiting: number
 }
+
+/** Ends the message for a call that was interrupted. Nothing shows whether it would have returned later. */
+export const slowOrEndless = "it is too slow, or in an infinite loop"
 
 /** The text that is appended to a failure's summary if the test had less time than usual. */
 export const cutShort = " (It had less time, since an earlier test timed out. Run it alone to be sure.)"

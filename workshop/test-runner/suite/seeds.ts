@@ -24,7 +24,7 @@ export interface Seeds {
 export function forSeeds({ first, count }: Seeds, body: (seed: number) => void): void {
   requireUsage(Number.isInteger(first) && count > 0, "forSeeds({ first: 1, count: 20 }, (seed) => …)")
 
-  const { seed: chosenSeed, seedShift, stage, thoroughness, options } = settings()
+  const { seed: chosenSeed, seedShift, thoroughness, options } = settings()
   const length = Math.ceil(count * thoroughness)
   const seeds = chosenSeed === null ? Array.from({ length }, (_, i) => first + seedShift + i) : [chosenSeed]
 
@@ -36,8 +36,8 @@ export function forSeeds({ first, count }: Seeds, body: (seed: number) => void):
       requireNoVerdict(body(seed))
     } catch (thrown) {
       const failure = withCallAsScenario(toTestFailure(thrown, undefined))
-      const command = `npx workshop test ${stage}${options} --test ${running.test.id} --seed ${seed}`
-      rethrow(failure, `random schedule, seed ${seed} (to see every step: ${command})`, { isGenerated: true })
+      const command = `npx workshop test ${running.test.id}${options} --seed ${seed}`
+      rethrow(failure, `a random schedule: ${command}`, { isGenerated: true })
     }
   }
 }

@@ -124,6 +124,8 @@ export interface TypeMismatch {
   readonly path: string
   readonly value: unknown
   readonly expected: string
+  /** The object or array that has `value`, unless that is the data as a whole. */
+  readonly parent?: { readonly path: string; readonly value: unknown } | undefined
 }
 
 export function findTypeMismatch(data: unknown, whole: z.ZodType): TypeMismatch | undefined {
@@ -132,16 +134,19 @@ export function findTypeMismatch(data: unknown, whole: z.ZodType): TypeMismatch 
 
   let path = ""
   let value: unknown = data
+  let parent: TypeMismatch["parent"]
   let schema: z.core.$ZodType = whole
   for (const key of issue.path) {
     const part = partOf(schema, value, key)
     if (!part) break
+
+    parent = { path, value }
     if (typeof key === "number") path += `[${key}]`
     else path += path === "" ? String(key) : `.${String(key)}`
     value = Reflect.get(Object(value), key)
     schema = part
   }
-  return { path, value, expected: describeData(schema) }
+  return { path, value, expected: describeData(schema), parent }
 }
 
 /** The schema for `value[key]`. */

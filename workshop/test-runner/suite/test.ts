@@ -6,7 +6,14 @@ import { stages } from "../../course/stages.ts"
 import type { After } from "../../lib/clean-up.ts"
 import { withTimeLimit } from "./time-limit.ts"
 import { describePendingCall, running } from "./calls.ts"
-import { TestFailure, toTestFailure, withCallAsScenario, withDefaults, withSourceLocation } from "./failure.ts"
+import {
+  TestFailure,
+  toTestFailure,
+  withCallAsScenario,
+  withDefaults,
+  withinSizeLimit,
+  withSourceLocation,
+} from "./failure.ts"
 import { withBuildFor } from "./load-project.ts"
 import { defaultTestOptions, type TestInfo } from "./protocol.ts"
 import { currentCallTrace, startCallTrace } from "./call-trace.ts"
@@ -116,7 +123,7 @@ async function runTest({ id, rules, timeFactor }: TestInfo, body: Body): Promise
       await runBody(body, timeFactor)
     })
   } catch (thrown) {
-    throw withSourceLocation(withCallAsScenario(toTestFailure(thrown, undefined)))
+    throw withinSizeLimit(withSourceLocation(withCallAsScenario(toTestFailure(thrown, undefined))))
   } finally {
     isTestRunning = false
   }

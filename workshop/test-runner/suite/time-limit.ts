@@ -1,9 +1,10 @@
 /** Interrupts synchronous code that runs for too long, such as an infinite loop. */
 import { cpuTime, type Interruption, runInterruptibly, stoppedLoop } from "#host/runtime"
+import { count } from "../../lib/text/style.ts"
 import { now, running } from "./calls.ts"
 import { explainEndlessCall } from "./endless-call.ts"
 import { TestFailure } from "./failure.ts"
-import { markCutShort, type Failure } from "./protocol.ts"
+import { markCutShort, slowOrEndless, type Failure } from "./protocol.ts"
 import { perProject, settings } from "./settings.ts"
 import { withCallLimit, usedTime } from "./keep-alive.ts"
 
@@ -121,12 +122,24 @@ export function withTimeLimit<T>(body: () => T, timeFactor = 1): T {
 }
 
 function cpuTimeoutFailure(): Failure {
+  const [outer] = running.calls
+  const measured = running.test.remark === undefined ? "" : `. ${running.test.remark}`
+  const failure: Failure = { kind: "cpu-timeout", summary: describeTimeout() + measured }
+  return outer ? { ...failure, functionName: outer.name } : failure
+}
+
+function describeTimeout(): string {
   const [outer, ...inner] = running.calls
+
+  // The time went into calls that did return, so the call that happened to be interrupted is not to blame.
+  if (running.callCount > 1 && !isInOneCall()) {
+    const calls = count(running.callCount, "call")
+    return `the test reached its time limit after ${calls} to your code: they are too slow, or too many`
+  }
+
   const name = outer ? `\`${outer.name}\`` : "the test"
   const where = inner.length === 0 ? "" : `, last running \`${inner.at(-1)?.name ?? ""}\``
-  const measured = running.test.remark === undefined ? "" : `. ${running.test.remark}`
-  const summary = `${name} did not return within the time limit for infinite loops${where}${measured}`
-  return outer ? { kind: "cpu-timeout", summary, functionName: outer.name } : { kind: "cpu-timeout", summary }
+  return `${name} did not return within the time limit${where}: ${slowOrEndless}`
 }
 
 /** The maximum timeout, no matter how busy the machine is, as a multiple of the usual limit. */

@@ -6,7 +6,7 @@ import { types } from "#host/values"
 import { clip } from "../../lib/text/style.ts"
 import type { Failure } from "./protocol.ts"
 import { anything, describeShape, findTypeMismatch, isData, type TypeMismatch, type Shape } from "./shapes.ts"
-import { show } from "./values/show.ts"
+import { show, showOutline } from "./values/show.ts"
 
 /** Where a value came from: a call, a promise that a call returned, or an export or property. */
 export type Origin = "result" | "resolved" | "property"
@@ -28,9 +28,9 @@ export function typeMismatchFailure(name: string, origin: Origin, value: unknown
   if (types.isPromise(value)) value.catch(() => undefined) // nobody will await it
 
   const { did, must } = verbs[origin]
-  const { path, expected } = mismatch
+  const { path, expected, parent } = mismatch
   const got = types.isPromise(mismatch.value) ? "a Promise" : clip(show(mismatch.value), 80)
-  if (path === "") {
+  if (!parent) {
     const advice = origin === "property" ? "" : adviceFor(value, shape)
     return {
       kind: "type-mismatch",
@@ -40,7 +40,8 @@ export function typeMismatchFailure(name: string, origin: Origin, value: unknown
   }
 
   const summary = `\`${name}\` ${did} a value in which \`${path}\` is ${got}, but that must be ${expected}`
-  return { kind: "type-mismatch", summary, got: show(value), functionName: name }
+  const around = parent.path === "" ? showOutline(parent.value) : `${parent.path}: ${showOutline(parent.value)}`
+  return { kind: "type-mismatch", summary, got: around, functionName: name }
 }
 
 function typeMismatchOf(value: unknown, shape: Shape): TypeMismatch | undefined {

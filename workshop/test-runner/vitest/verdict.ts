@@ -3,6 +3,7 @@ import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import { formatLocation, type Location } from "../../lib/location.ts"
+import { shortenDetails } from "../diagnosis/shorten.ts"
 import { detailsOf, type Failure, type TestInfo } from "../suite/protocol.ts"
 
 /** What Vitest is to report for one test. `printed` has the lines that the student's code printed during the test. */
@@ -25,7 +26,10 @@ declare module "vitest" {
   }
 }
 
-/** Formats a failure with all of its details, since Vitest shows only the error message. */
+/** Vitest prints every failure, and has no key that shows more. So each gets far more than a screen. */
+const space = { rows: 60, width: 110 }
+
+/** Formats a failure with its details, since Vitest shows only the error message. */
 export function formatFailure(stage: Stage, failure: Failure, rules: readonly number[]): string {
   const cited = readSpec(stage).rules.filter(({ number }) => rules.includes(number))
   const toRead = cited.map(({ number, path, line }) => `rule ${number} in ${formatLocation({ file: path, line })}`)
@@ -34,7 +38,9 @@ export function formatFailure(stage: Stage, failure: Failure, rules: readonly nu
   if (toRead.length > 0) details.push(["read", toRead.join("\n")])
 
   const indent = " ".repeat(10)
-  const lines = details.map(([label, text]) => label.padEnd(indent.length) + text.replaceAll("\n", `\n${indent}`))
+  const lines = shortenDetails(details, space).map(
+    ([label, text]) => label.padEnd(indent.length) + text.replaceAll("\n", `\n${indent}`),
+  )
   return [failure.summary, "", ...lines].join("\n")
 }
 

@@ -22,6 +22,7 @@ describe("the failure that is shown", () => {
   test.each<[string, readonly number[], Partial<Failure>]>([
     ["a generated scenario", [14], { isGenerated: true }],
     ["a test about another rule", [15], { rules: [14] }],
+    ["a whole cluster's run", [14], { scenario: "n1 receives electionTimeout\n".repeat(25) }],
   ])("a plain wrong value comes before %s", (_, rules, failure) => {
     expect(shownOf(testOf("7d.1", rules, failure), testOf("7d.2", [14], {}))).toBe("7d.2")
   })

@@ -9,9 +9,6 @@ interface Exchange {
   readonly answer: string
 }
 
-/** A client that keeps retrying makes thousands of exchanges. A failure shows so many of the first and of the last. */
-const shown = { first: 10, last: 20 }
-
 /** The traffic of the latest client that a test has connected. */
 class Traffic {
   #exchanges: Exchange[] = []
@@ -36,9 +33,7 @@ class Traffic {
       this.#earlierPorts.has(port) && !this.#ports.includes(port)
     if (this.#exchanges.some(isOfEarlierClient)) return undefined
 
-    const lines = withoutRepeats(this.#reachableExchanges().map(formatExchange))
-    const omitted = lines.length - shown.first - shown.last
-    return (omitted > 1 ? lines.toSpliced(shown.first, omitted, `… ${omitted} more …`) : lines).join("\n") || undefined
+    return this.#reachableExchanges().map(formatExchange).join("\n") || undefined
   }
 
   /** Leaves out the servers that the client has never heard of. The test itself talks to those. */
@@ -73,15 +68,4 @@ function formatAnswer(answer: string): string {
 
   const withoutLength = answer.replace(/^\$\d+\r\n/, "")
   return withoutLength.replaceAll("\r\n", " ").trim()
-}
-
-/** Shows each run of equal lines once, with its length. A client may retry thousands of times. */
-function withoutRepeats(lines: readonly string[]): readonly string[] {
-  const runs: { readonly line: string; times: number }[] = []
-  for (const line of lines) {
-    const last = runs.at(-1)
-    if (last?.line === line) last.times++
-    else runs.push({ line, times: 1 })
-  }
-  return runs.map(({ line, times }) => (times === 1 ? line : `${line} (${times} times)`))
 }

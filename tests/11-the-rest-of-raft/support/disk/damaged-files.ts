@@ -1,5 +1,5 @@
 /** Helpers that corrupt a storage's files, and check how the storage reacts when it is opened on them. */
-import { TestFailure, fail, assertEqual } from "#suite"
+import { TestFailure, fail, assertEqual, assertTrue, withoutContext } from "#suite"
 import type { Saved } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { Disk, type Files } from "../../../support/disk/disk.ts"
 import { crashes, openOn, folderName } from "./saved-states.ts"
@@ -18,7 +18,8 @@ export function withFlippedBits(bytes: Uint8Array, { offset, mask }: { offset: n
 export function checkDamaged(files: Files, allowed: readonly Saved[], file: string, scenario: string): string | null {
   const disk = new Disk(files)
   try {
-    crashes.checkRestored(openOn(disk).saved, allowed, `${scenario}\n\`openStorage\` reports no damage`)
+    const { saved } = openOn(disk)
+    if (!crashes.isAllowed(saved, allowed)) failToNotice(saved, allowed, scenario)
     return null
   } catch (failure) {
     // The suite wraps what the project throws in a TestFailure. Any other failure is not a rejection of the files.
@@ -43,6 +44,20 @@ export function checkDamaged(files: Files, allowed: readonly Saved[], file: stri
     )
     return message
   }
+}
+
+/** @param allowed  the state that was saved last, preceded by the one before it if the last save may be discarded */
+function failToNotice(restored: Saved, allowed: readonly Saved[], scenario: string): void {
+  const lastSaved = allowed.at(-1)
+  const [saved, got] = lastSaved ? crashes.describeDifference(restored, lastSaved).map(withoutContext) : []
+
+  const alternative = allowed.length > 1 ? ", or the state before the last save" : ""
+  const loss = saved === undefined ? "" : `. It restores ${got}, where the last save had ${saved}`
+  assertTrue(false, {
+    scenario,
+    expected: `an error from \`openStorage\` that reports the damage${alternative}`,
+    got: `no error${loss}`,
+  })
 }
 
 /** Returns a copy of `files` in which one file has other bytes. */

@@ -36,12 +36,13 @@ export const assertIgnoresCandidates = assertionOf(({ cluster, id, state }) => {
     ),
   ]
   const preVotes = [0, 3].map((newer) => ({ ...preVote, term: term + newer, proposedTerm: term + newer + 1 }))
-  const effects = [...voteRequests, ...preVotes].flatMap((event) => cluster.handle(id, event))
 
-  const now = cluster.node(id)
-  const isTrue = effects.length === 0 && isUnchanged({ effects }, state, now)
-  const got = { effects, state: figure2Fields(now) }
-  return claimInWords("how it reacts to vote requests", isTrue, "no reaction: it has recently heard from a leader", got)
+  // This stops at the first reaction, so that a failure shows that step.
+  const reacts = [...voteRequests, ...preVotes].some((event) => {
+    const effects = cluster.handle(id, event)
+    return effects.length > 0 || !isUnchanged({ effects }, state, cluster.node(id))
+  })
+  return claimInWords("whether it reacts", !reacts, "no: it has recently heard from a leader", "yes")
 })
 
 /** Sends the server the RequestVote of an up-to-date candidate in the next term, which it must grant. */

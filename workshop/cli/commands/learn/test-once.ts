@@ -5,7 +5,7 @@ import { dim } from "../../../lib/text/style.ts"
 import type { SuiteOutcome } from "../../../test-runner/run/outcome.ts"
 import type { RunListener, TestSelection, TestSession } from "../../../test-runner/test-session.ts"
 import { formatGroups } from "../../report/list.ts"
-import { formatHeading, formatNextStep } from "../../report/report.ts"
+import { formatHeading } from "../../report/report.ts"
 import { RunRecord } from "../../../test-runner/run-record.ts"
 import { formatResults, formatRunning } from "../../report/summary.ts"
 import { describeInspector } from "./inspect.ts"
@@ -68,8 +68,17 @@ async function runAndReport(record: RunRecord, listsTypeErrors: boolean): Promis
 
 const quoteOutput = (text: string): string => text.replace(/\r?\n$/, "").replace(/^/gm, `${dim("│")} `)
 
+/**
+ * A single run leaves its output in the terminal, where the student can scroll. So its failure and what follows may
+ * have this many lines even on a small screen.
+ */
+const minRows = 36
+
 function printSummary(record: RunRecord, listsTypeErrors: boolean): void {
-  const types = listsTypeErrors ? "all" : "add --types"
-  const results = formatResults(record, { rules: "quoted", types, showsOutput: record.tests.length > 1 })
-  print(["", ...results, ...formatNextStep(record, "once")].join("\n"))
+  const isOneTest = record.tests.length === 1
+  const isInFull = isOneTest || record.selection.seed !== null
+  const rows = isInFull ? Infinity : Math.max(minRows, (stdout().rows ?? 0) - 1) // one line is for the prompt
+
+  const results = formatResults(record, { mode: "once", rows, listsTypeErrors, showsOutput: !isOneTest })
+  print(["", ...results].join("\n"))
 }

@@ -5,19 +5,19 @@ import { UsageError } from "../../../lib/usage-error.ts"
 import { linesOf } from "../../../lib/text/lines.ts"
 import { handleKeys } from "../../../lib/text/keys.ts"
 import { Screen } from "../../../lib/text/screen.ts"
-import { columns, dim } from "../../../lib/text/style.ts"
+import { columns, count, dim } from "../../../lib/text/style.ts"
 import { brokenRules, doesNotLoad, passes } from "../../../test-runner/run/outcome.ts"
 import type { TestSelection, TestSession } from "../../../test-runner/test-session.ts"
 import { nextHint } from "./hint.ts"
 import { formatExperiment, Spoilers } from "./spoilers.ts"
-import { formatHeading, formatNextStep } from "../../report/report.ts"
+import { formatHeading } from "../../report/report.ts"
 import { formatGroups } from "../../report/list.ts"
 import { RunRecord } from "../../../test-runner/run-record.ts"
 import { firstFailure, formatResults, formatResultsWithNotice, type SummaryStyle } from "../../report/summary.ts"
 
 type View =
   | { readonly kind: "summary" }
-  /** The summary with the text of its rules and all type errors, however long that is. */
+  /** The summary with all of its failure and all type errors, however long that is. */
   | { readonly kind: "in full" }
   /** The list of tests, or a hint. */
   | { readonly kind: "text"; readonly text: string }
@@ -26,7 +26,7 @@ const textView = (text: string): View => ({ kind: "text", text })
 
 const redrawIntervalMs = 100
 
-const usualStyle: SummaryStyle = { rules: "quoted", types: "press f", showsOutput: true }
+const unshortened: SummaryStyle = { mode: "watch", rows: Infinity, listsTypeErrors: false, showsOutput: true }
 
 /** Reruns a suite whenever a file changes, until `q`. */
 export async function watch(session: TestSession, selection: TestSelection): Promise<boolean> {
@@ -87,8 +87,9 @@ class Watcher {
     const spoiler = this.#spoilers.inFirstFailure(this.#record)
 
     if (key === "f") {
-      if (spoiler && this.#record.isOver) this.#spoilers.reveal(spoiler)
-      this.#view = { kind: "in full" }
+      const reveals = spoiler && this.#record.isOver
+      if (reveals) this.#spoilers.reveal(spoiler)
+      this.#view = { kind: reveals ? "summary" : "in full" }
     } else if (key === "l") {
       this.#view = textView(formatGroups(this.#record).join("\n\n") || "No group has finished.")
     } else if (key === "h") {
@@ -152,13 +153,20 @@ class Watcher {
   }
 
   readonly #draw = (): void => {
-    const isSummary = this.#view.kind === "summary"
-    const keys = isSummary ? "f in full · l list · h hint · enter run again" : "s summary · f in full · l list · h hint"
-    const lines = [...this.#formatView(), dim(`${keys} · q quit`)]
+    const view = this.#formatView()
+    const lines = [...view, dim(this.#formatKeys(view))]
 
     // While the progress line changes, each frame that scrolls would leave a copy of its first lines above the screen.
     const isChanging = this.#view.kind !== "text" && !this.#record.isOver && !this.#error
     this.#screen.draw(isChanging ? lines.slice(-this.#screen.height) : lines)
+  }
+
+  #formatKeys(view: readonly string[]): string {
+    if (this.#view.kind !== "summary") return "s summary · f in full · l list · h hint · q quit"
+
+    const leftOut = this.#error ? 0 : this.#formatResults(unshortened).length - view.length
+    const more = leftOut > 0 ? ` (${count(leftOut, "more line")})` : ""
+    return `f in full${more} · l list · h hint · enter run again · q quit`
   }
 
   #formatView(): readonly string[] {
@@ -166,27 +174,22 @@ class Watcher {
 
     switch (this.#view.kind) {
       case "summary":
-        return this.#formatSummary()
+        return this.#formatResults({ ...unshortened, rows: this.#screen.height - 1 }) // one line lists the keys
       case "in full":
-        return [...this.#heading, "", ...this.#formatResults({ ...usualStyle, types: "all" })]
+        return this.#formatResults({ ...unshortened, listsTypeErrors: true })
       case "text":
         return [...this.#view.text.split("\n"), ""]
     }
   }
 
-  /** If the failure would scroll off the screen, its rules are only named. Its evidence is never shortened. */
-  #formatSummary(): readonly string[] {
-    const room = this.#screen.height - 1 // one line lists the keys
-    const fits = this.#formatResults({ ...usualStyle, showsOutput: false }).length <= room
-    return [...this.#heading, "", ...this.#formatResults({ ...usualStyle, rules: fits ? "quoted" : "named" })]
-  }
-
   #formatResults(style: SummaryStyle): readonly string[] {
     const record = this.#record
     const spoiler = this.#spoilers.inFirstFailure(record)
-    // Until the run is over, a failure of an earlier step may still come, so the experiment may not be due yet.
-    if (spoiler) return formatResultsWithNotice(record, record.isOver ? formatExperiment(spoiler) : [])
 
-    return [...formatResults(record, style), ...(record.isOver ? formatNextStep(record, "watch") : [])]
+    // Until the run is over, a failure of an earlier step may still come, so the experiment may not be due yet.
+    const results = spoiler
+      ? formatResultsWithNotice(record, record.isOver ? formatExperiment(spoiler) : [])
+      : formatResults(record, style)
+    return [...this.#heading, "", ...results]
   }
 }

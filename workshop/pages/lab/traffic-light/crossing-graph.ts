@@ -87,7 +87,7 @@ type Crossing = Omit<Project, "startController">
 
 function graphOf(crossing: Crossing, label: string): CrossingGraph {
   const found = runWithin(() => explore(crossing), timeLimit)
-  if (!found) throw new UsageError("`step` ran for two seconds, the time limit for infinite loops")
+  if (!found) throw new UsageError("`step` ran for two seconds: it is too slow, or in an infinite loop")
   return { label, ...found.value }
 }
 

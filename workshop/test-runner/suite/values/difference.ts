@@ -4,7 +4,7 @@
  */
 import { inspect, types } from "#host/values"
 import { firstDifference, withoutExactWrappers } from "./compare.ts"
-import { formatBytes, showOnOneLine } from "./show.ts"
+import { formatBytes, showOnOneLine, showWithShortStrings } from "./show.ts"
 import { withoutBuckets } from "./tables.ts"
 import { strictFields } from "../../../course/contract-fields.ts"
 
@@ -23,7 +23,7 @@ const maxItems = 20
 
 // A longer path or excerpt is truncated to this many characters.
 const maxPathLength = 40
-const maxExcerptLength = 200
+const maxExcerptLength = 100
 
 /**
  * Returns the texts for `wanted` and `got`. For long values, each text begins with the path to the first difference and
@@ -38,9 +38,8 @@ export function describeDifference(
   const wantedData = withoutExactWrappers(wanted)
   const expected = showOnOneLine(wantedData)
   const actual = showOnOneLine(got)
-  if (Math.max(expected.length, actual.length) <= room.whole || [expected, actual].includes("[]")) {
-    return [expected, actual]
-  }
+  if (Math.max(expected.length, actual.length) <= room.whole) return [expected, actual]
+  if ([expected, actual].includes("[]")) return [describeItems(wantedData), describeItems(got)]
 
   // Descend towards the first difference, until both parts are short enough to show.
   let parts: readonly unknown[] = [wantedData, got]
@@ -56,13 +55,18 @@ export function describeDifference(
     }
 
     const [key = "", ...rest] = keys
+    const children = parts.map((part) => childOf(part, key))
+
+    // "missing" does not say what is there instead, so the two parents are shown if they fit.
+    if (children.includes(missing) && parts.every((part) => showOnOneLine(part).length <= room.whole)) break
+
     path += Array.isArray(parts[0]) ? `[${key}]` : `.${key}`
-    parts = parts.map((part) => childOf(part, key))
+    parts = children
     keys = rest
     if (parts.every(isShort) && !parts.some(isLongArray)) break
   }
 
-  const [expectedPart = "", actualPart = ""] = parts.every(isShort) ? parts.map(describePart) : excerpts(parts)
+  const [expectedPart = "", actualPart = ""] = needExcerpts(parts) ? excerpts(parts) : parts.map(describePart)
   if (path === "") return [expectedPart, actualPart]
 
   const shownPath = path.length > maxPathLength ? `…${path.slice(-maxPathLength)}` : path.replace(/^\./, "")
@@ -71,17 +75,39 @@ export function describeDifference(
   return [describe(expectedPart, expected), describe(actualPart, actual)]
 }
 
+/** Removes the whole value from a text of `describeDifference`, which leaves the path and what is there. */
+export const withoutContext = (text: string): string => text.replaceAll(/\nin .*/g, "")
+
+/** Beside an empty array, one item is enough to show what is wrong with a long one. */
+function describeItems(value: unknown): string {
+  const whole = showOnOneLine(value)
+  if (!Array.isArray(value) || value.length <= 1 || whole.length <= room.whole) return whole
+  return `${value.length} items, of which the first is ${describePart(value[0])}`
+}
+
 /** Stands for an item or a field that only the other value has. */
 const missing = Symbol("missing")
 
 const childOf = (value: unknown, key: string): unknown =>
   typeof value === "object" && value !== null && Object.hasOwn(value, key) ? Reflect.get(value, key) : missing
 
-const describePart = (part: unknown): string => (part === missing ? "missing" : showOnOneLine(part))
+/** Shows all fields of a part. If that is long, only the strings in it are abridged. */
+function describePart(part: unknown): string {
+  if (part === missing) return "missing"
 
-const isShort = (part: unknown): boolean => describePart(part).length <= room.part
+  const whole = showOnOneLine(part)
+  return whole.length <= room.whole ? whole : showWithShortStrings(part)
+}
+
+const isShort = (part: unknown): boolean => part === missing || showOnOneLine(part).length <= room.part
 
 const isLongArray = (part: unknown): boolean => Array.isArray(part) && part.length > maxItems
+
+/** Whether two parts are long and of one kind, so that their difference may be anywhere in them. */
+function needExcerpts(parts: readonly unknown[]): boolean {
+  const kinds = new Set(parts.map((part) => Object.prototype.toString.call(part)))
+  return kinds.size === 1 && parts.some((part) => showOnOneLine(part).length > room.whole)
+}
 
 /** Returns the part of each long string, buffer, map or the like that begins shortly before their first difference. */
 function excerpts(parts: readonly unknown[]): readonly string[] {
@@ -97,7 +123,6 @@ function excerpts(parts: readonly unknown[]): readonly string[] {
 }
 
 function formatInFull(part: unknown): string {
-  if (part === missing) return describePart(part)
   if (types.isUint8Array(part)) return formatBytes(part)
   const unlimited = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity }
   return inspect(withoutBuckets(part), { ...unlimited, compact: true, sorted: true })

@@ -10,8 +10,18 @@ const maxCharacters = 1200
 /** Formats a value as source code, on one line if it fits. */
 export const show = (value: unknown): string => format(value, options)
 
-export const showOnOneLine = (value: unknown): string =>
-  format(value, { ...options, compact: true, breakLength: Infinity }).replaceAll(/\s*\n\s*/g, " ")
+export const showOnOneLine = (value: unknown): string => formatOnOneLine(value, options)
+
+/** Like `showOnOneLine`, for a value whose fields matter more than the text in them. */
+export const showWithShortStrings = (value: unknown): string =>
+  formatOnOneLine(value, { ...options, maxStringLength: 40 })
+
+/** Like `showWithShortStrings`, but an object within an object within the value is only named. */
+export const showOutline = (value: unknown): string =>
+  formatOnOneLine(value, { ...options, maxStringLength: 40, maxArrayLength: 5, depth: 1 })
+
+const formatOnOneLine = (value: unknown, how: InspectOptions): string =>
+  format(value, { ...how, compact: true, breakLength: Infinity }).replaceAll(/\s*\n\s*/g, " ")
 
 function format(value: unknown, how: InspectOptions): string {
   const text = withoutOurFrames(inspect(withText(value, options.depth), how))

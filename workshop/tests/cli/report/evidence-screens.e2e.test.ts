@@ -73,6 +73,7 @@ test("a trigger that is not registered is told apart from one that returns nothi
 
   expect([namesOf(idle), namesOf(unused)]).toEqual([["advanceCommitIndex"], ["applyCommitted"]])
   expect(named).toBe("projects/06-consensus/commitment.ts")
+  expect(evidence.unused).toContain("applyCommitted")
   expect(evidence.ran).toMatchSnapshot()
 })
 
