@@ -7,6 +7,8 @@ import { withFlippedBits, checkDamaged, withFile } from "../support/disk/damaged
 import { crashes, openOn, withSnapshot } from "../support/disk/saved-states.ts"
 
 const mebibyte = 1_048_576
+/** The store's limit in characters, as in `given/machine.ts`. Importing that would bundle all of project 10. */
+const maxState = 25_000_000
 const base = { index: 9, term: 1 }
 
 /** Saves a snapshot on a new disk. */
@@ -181,4 +183,20 @@ group("11a", "The disk", () => {
       }
     },
   )
+
+  test("11a.43", "a save that is as large as the store's limit is restored", { rules: [2, 7], timeFactor: 5 }, () => {
+    const { disk, storage, after, scenario } = saveSnapshot("x".repeat(maxState))
+    crashes.checkRestored(crashes.restoredFrom(disk.durable), [after], scenario)
+
+    // A snapshot is written in chunks, but all entries of one save usually go into one record.
+    const entry = { term: base.term, command: "y".repeat(maxState / 25) }
+    const entries = [...after.log.entries, ...Array.from({ length: 25 }, () => ({ ...entry }))]
+    const longer = { ...after, log: { base, entries } }
+    storage.save(after, longer)
+    crashes.checkRestored(
+      crashes.restoredFrom(disk.durable),
+      [longer],
+      `${scenario}, and then 25 entries of ${entry.command.length} characters each, in one save`,
+    )
+  })
 })
