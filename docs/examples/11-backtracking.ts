@@ -11,7 +11,7 @@ function countRefusals(chapters: readonly Chapter[]): number {
 
   // The others go on without it, and change their leader once more.
   cluster.elect("n2", within("n1", "n2"))
-  for (let i = 0; i < 1000; i++) cluster.propose("n2", "committed", within("n1", "n2"))
+  for (let i = 0; i < 1000; i++) cluster.commit("n2", "committed", within("n1", "n2"))
   cluster.elect("n1", within("n1", "n2"))
 
   let refusals = 0

@@ -13,7 +13,10 @@ function describeLeader(chapters: readonly Chapter[]): string {
   }
   const termOfN3 = cluster.node("n3").currentTerm
 
+  // Unless n3 accepts n1's heartbeat, its timer expires once more, and this time its messages arrive.
   cluster.heartbeat("n1")
+  if (cluster.node("n3").leader !== "n1") cluster.elect("n3")
+
   const outcome = cluster.node("n1").role === "leader" ? "n1 still leads" : "n1 steps down"
   return `n3 comes back in term ${termOfN3}, and ${outcome}.`
 }

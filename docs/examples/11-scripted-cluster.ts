@@ -1,5 +1,6 @@
 // A cluster for project 11's examples. Nothing happens in it by itself: the example decides which timers fire, and
 // which messages arrive.
+import { lastIndex } from "#04-the-log"
 import { firstSaved, startNode, stepWith } from "#11-the-rest-of-raft"
 import type { Json, ServerId } from "../../projects/03-planning/contract.ts"
 import type {
@@ -67,6 +68,14 @@ export class ScriptedCluster {
   propose(server: ServerId, command: Json, arrives?: (message: FullMessage) => boolean): void {
     this.handle(server, { type: "propose", command })
     this.deliver(arrives)
+  }
+
+  /** Proposes a command, and sends heartbeats until it is committed. Some leaders send entries only with those. */
+  commit(server: ServerId, command: Json, arrives?: (message: FullMessage) => boolean): void {
+    this.propose(server, command, arrives)
+
+    const isCommitted = (): boolean => this.node(server).commitIndex === lastIndex(this.node(server).log)
+    for (let i = 0; i < 10 && !isCommitted(); i++) this.heartbeat(server, arrives)
   }
 
   heartbeat(server: ServerId, arrives?: (message: FullMessage) => boolean): void {

@@ -1,4 +1,5 @@
 // Two ways to get a stale read out of a leader. In both, a client reads x after it has been told that x is 2.
+import type { FullMessage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { ScriptedCluster, within } from "./11-scripted-cluster.ts"
 
 /** Starts a cluster in which n1 leads and x is 1, and prints the result of every read. */
@@ -16,7 +17,7 @@ function start(): ScriptedCluster {
   }
 
   cluster.elect("n1")
-  cluster.propose("n1", 1)
+  cluster.commit("n1", 1)
   cluster.heartbeat("n1")
   return cluster
 }
@@ -24,7 +25,7 @@ function start(): ScriptedCluster {
 function readFromOldLeader(): void {
   const cluster = start()
   cluster.elect("n2", within("n2", "n3"))
-  cluster.propose("n2", 2, within("n2", "n3"))
+  cluster.commit("n2", 2, within("n2", "n3"))
   console.log("n1 leads, and x is 1. n1 is cut off. n2 is elected, and commits x=2.")
 
   console.log("A client reads x from n1.")
@@ -35,7 +36,11 @@ function readFromOldLeader(): void {
 
 function readFromNewLeader(): void {
   const cluster = start()
-  cluster.propose("n1", 2, within("n1", "n2"))
+
+  // n2 stores the entry, but never hears that it is committed.
+  const { commitIndex } = cluster.node("n1")
+  const isNews = (message: FullMessage): boolean => "leaderCommit" in message && message.leaderCommit > commitIndex
+  cluster.commit("n1", 2, (message) => within("n1", "n2")(message) && !isNews(message))
   console.log("n1 leads, and x is 1. n1 commits x=2 with n2's copy, tells the client, and crashes.")
 
   // n2's first entries are lost, so that the read is confirmed before they are committed.

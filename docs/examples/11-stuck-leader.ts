@@ -1,4 +1,5 @@
 // Five servers, of which n5 is down. The leader, n1, reaches only n2, but n2, n3 and n4 all reach each other.
+import { lastIndex } from "#04-the-log"
 import type { Chapter, FullMessage } from "../../projects/11-the-rest-of-raft/contract.ts"
 import { ScriptedCluster, within } from "./11-scripted-cluster.ts"
 
@@ -8,6 +9,7 @@ const arrives = (message: FullMessage): boolean => within("n1", "n2")(message) |
 function describeRecovery(chapters: readonly Chapter[]): string {
   const cluster = new ScriptedCluster(chapters, [...running, "n5"])
   cluster.elect("n1")
+  const endOfFirstLog = lastIndex(cluster.node("n1").log) // a new leader may have appended a no-op entry
 
   // A server's election timer expires in a round unless something has restarted it in that round.
   const restarted = new Set<string>()
@@ -20,7 +22,10 @@ function describeRecovery(chapters: readonly Chapter[]): string {
     for (const id of running) cluster.propose(id, "x", arrives)
     for (const id of running) cluster.heartbeat(id, arrives)
 
-    const leader = running.find((id) => cluster.node(id).role === "leader" && cluster.node(id).commitIndex > 0)
+    const leader = running.find((id) => {
+      const { role, commitIndex } = cluster.node(id)
+      return role === "leader" && commitIndex > endOfFirstLog
+    })
     if (leader) return `✔ ${leader} takes over, and commits a write.`
 
     // Real timeouts are random, so a different server goes first in each round.
