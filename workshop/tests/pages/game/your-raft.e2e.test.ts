@@ -69,7 +69,7 @@ test("a student wins a level, and its verdict follows their code: unwritten, rig
 
   expect(await judgeWith("undefined")).toMatch(/^breaks: .*move 6\b.* n1 .* n2 .*term 2/)
   expect(await judgeWith(`(() => { throw new Error("oops") })()`)).toMatch(/^breaks: .* n1 .*oops/)
-  expect(await judgeWith("(() => { for (;;); })()")).toMatch(/^breaks: .*time limit/)
+  expect(await judgeWith("(() => { for (;;); })()")).toMatch(/^breaks: .*two seconds/)
 })
 
 test("an unknown level is a usage error that lists the levels", async () => {

@@ -108,7 +108,7 @@ test("a mixed cluster: some servers run the student's Raft and others run the re
   const failure = await clone.expectFailure("test 7d --on reference", /npx workshop lab 7d\.\d+/)
   expect(failure, "nobody has asked for a search").not.toContain("election-safety")
 
-  await clone.expectFailure("test 7g --on reference", /npx workshop test 7 --on reference --test 7g\.\d+ --seed /)
+  await clone.expectFailure("test 7g --on reference", /npx workshop test 7g\.\d+ --on reference --seed /)
 })
 
 test("simulate has the results that docs/reference/what-a-pass-means.md lists", async () => {
