@@ -43,7 +43,7 @@ export class Coverage {
     const { vote, save, apply, reset, base, choices } = reply
     if (vote) occurred.add("vote")
     if (save && !occurred.has("save") && Object.keys(save).length > 0) occurred.add("save")
-    if (apply?.length) occurred.add("apply")
+    if (apply) occurred.add("apply")
     if (typeof reset === "boolean") occurred.add("reset")
     if (base) occurred.add("base")
     if (choices?.length) occurred.add("choices")
@@ -76,7 +76,7 @@ export class Coverage {
     const tested = ["the five properties of Figure 3", "exceptions and hangs"]
     if (occurred.has("commit")) tested.push("a majority for each commit")
     if (occurred.has("vote")) tested.push("forgotten votes")
-    if (occurred.has("apply")) tested.push("the order of applied commands")
+    if (occurred.has("apply") && occurred.has("commit")) tested.push("the order of applied commands")
     if (occurred.has("snapshot")) tested.push("snapshots")
 
     const warnings: string[] = []

@@ -11,6 +11,7 @@ import type { ServerFailure } from "./protocol.ts"
 
 export const voteNeverForgotten = "A vote is never forgotten (section 5.2)"
 export const committedOnMajority = "A committed entry is on a majority (section 5.3)"
+export const electedByMajority = "A leader has the votes of a majority (section 5.2)"
 export const appliedInOrder = "Committed commands are applied in order, each once (Figure 2)"
 export const snapshotsAreCommitted = "A snapshot stands for the committed entries (section 7)"
 export const stateMachineNeverGoesBack = "A state machine never goes back (section 7)"
@@ -38,7 +39,10 @@ const reportedInvariant = (name: string): Invariant =>
     return broken?.property === name ? broken.what : null
   })
 
-const majority: Always = { kind: "always", of: "state", name: committedOnMajority, broken: earlyCommit }
+const majorities: readonly Always[] = [
+  { kind: "always", of: "state", name: electedByMajority, broken: earlyLeader },
+  { kind: "always", of: "state", name: committedOnMajority, broken: earlyCommit },
+]
 
 /**
  * The invariants and additional safety properties for a Raft behind `--program`. A search stops at the first violated
@@ -56,11 +60,26 @@ export const programInvariants: Invariants = {
   ],
   maxCheckedSteps: Infinity,
   moreProperties: [
-    majority,
+    ...majorities,
     ...[...Object.values(failureInvariants), appliedInOrder, snapshotsAreCommitted, stateMachineNeverGoesBack].map(
       reportedInvariant,
     ),
   ],
+}
+
+/**
+ * Finds a leader that cannot have won. An adapter does not report which votes a candidate has counted, but a server
+ * that has voted in a term has at least reached that term.
+ */
+function earlyLeader({ before, after, nodes }: Transition): string | null {
+  const { id, role, currentTerm } = after
+  if (role !== "leader" || (before.role === "leader" && before.currentTerm === currentTerm)) return null
+
+  const mayHaveVoted = (node: RaftNode): boolean =>
+    node.currentTerm >= currentTerm || (isProgramNode(node) && node.isStale)
+  const voters = nodes.filter(mayHaveVoted).map((node) => node.id)
+  if (2 * voters.length > nodes.length) return null
+  return `${id} leads term ${currentTerm}, but that term has been reached only by ${voters.join(", ")}`
 }
 
 /**

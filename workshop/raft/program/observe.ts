@@ -38,6 +38,7 @@ export function emptyNode(id: ServerId, voters: readonly ServerId[]): ProgramNod
     hasSnapshots: false,
     canSnapshot: false,
     isStale: false,
+    appliedIndex: 0,
     mayAppendLate: false,
     choices: [],
     canCrash: true,

@@ -20,6 +20,8 @@ export interface ProgramNode extends RaftNode {
    * observed.
    */
   readonly isStale: boolean
+  /** How far the Raft's own state machine has got, by its replies' `apply`. `lastApplied` is that of the tools. */
+  readonly appliedIndex: number
   /**
    * Whether the server may append a proposed command in a later call. That is allowed once it has been given one of its
    * `choices`, which may delay commands.

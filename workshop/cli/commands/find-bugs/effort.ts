@@ -83,7 +83,7 @@ export function printWarning(text: string): void {
  * The fewest tries after which finding nothing counts as a pass. It is a low bar: with three servers, about half of the
  * searches for Figure 8 need more than 200 schedules.
  */
-const enoughTries = { schedules: 200, runs: 50 }
+export const enoughTries = { schedules: 200, runs: 50 }
 
 export interface TryCount {
   readonly unit: keyof typeof enoughTries

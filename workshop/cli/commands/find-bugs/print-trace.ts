@@ -8,7 +8,7 @@ import type { Hunted } from "../../../../projects/09-simulation/given/hunt.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { count, dim, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
 import { scheduleOf } from "../../../raft/simulation/hunt/schedule.ts"
-import { inLabNotation, isDeterministic, saveSchedule } from "../../../raft/scenes/saved-scenes.ts"
+import { inLabNotation, isDeterministic, saveSchedule, type SceneLabels } from "../../../raft/scenes/saved-scenes.ts"
 import type { RaftOptions, ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { figure3Descriptions } from "../../../raft/invariants/safety-properties.ts"
 import { printWarning } from "./effort.ts"
@@ -18,8 +18,6 @@ type Subject = Pick<ChosenRaft, "program" | "edgeCase"> & { readonly raft: Raft 
 /**
  * Prints the trace and the command that opens it in the lab.
  * @param schedule   one that always breaks a property
- * @param earlierCount  how many traces about that property this command has printed already. Their scenes are not
- *   replaced
  * @returns the violation as the trace has it
  */
 export function printTrace(
@@ -27,7 +25,7 @@ export function printTrace(
   { raft, program, edgeCase }: Subject,
   schedule: Schedule,
   choice: RaftOptions,
-  earlierCount = 0,
+  labels?: SceneLabels,
 ): Violation | null {
   const started = performance.now()
   const smallest = shrinkWithProgress(testing, raft, schedule)
@@ -43,7 +41,7 @@ export function printTrace(
   print(`${dim(wrap(describeTrace(property, trace), 0))}\n`)
 
   program?.adviceFor(property, smallest.actions).forEach(printWarning)
-  if (edgeCase === undefined) saveSchedule(testing, raft, smallest, choice, earlierCount).forEach(print)
+  if (edgeCase === undefined) saveSchedule(testing, raft, smallest, choice, labels).forEach(print)
   return violation
 }
 

@@ -29,6 +29,9 @@ import { requireWritable } from "../../../lib/files.ts"
 import { simulationStage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
+import { milestoneFor } from "../../../raft/program/milestones.ts"
+import { runChecklist } from "./checklist.ts"
+import { formatMilestone, printMilestone } from "./milestone.ts"
 import { searchForScene } from "./counterexample.ts"
 import { notJudged, printRun, printVerdict } from "./run-report.ts"
 import { printHuntTrace } from "./print-trace.ts"
@@ -36,6 +39,7 @@ import { bold, clip, count, cyan, dim, red, wrap } from "../../../lib/text/style
 import {
   announceEdgeCases,
   type Effort,
+  enoughTries,
   firstRound,
   printBrokenInvariant,
   printCoverage,
@@ -71,20 +75,32 @@ interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
 
 /**
  * `workshop simulate`: runs one deterministic simulation with fault injection, or several until one fails. True if none
- * fails.
+ * fails. A Raft behind `--program` goes through the checklist first, since a simulation cannot fail it for being stuck.
  */
 export async function simulate(given: SimulateOptions): Promise<boolean> {
-  const options = resolveOptions(given)
+  const milestone = milestoneFor("simulate", given.milestone)
+  const seeds = given.seeds ?? enoughTries.runs
+  const options = resolveOptions(milestone ? { ...given, untilFailure: true, seeds } : given)
+  const heading = milestone ? formatMilestone(milestone) : formatHeading(options)
   const choice = { ...options, servers: options.servers ?? usualServers }
 
-  return withRaft(formatHeading(options), simulationStage, choice, loadTool, async (chosen, simulation) => {
+  return withRaft(heading, simulationStage, choice, loadTool, async (chosen, simulation) => {
     const testing = await loadTesting(referenceSource, chosen.program?.invariants)
     const hunting = await loadHunting(chosen.raft)
-    if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
+    const passes =
+      runChecklist(chosen, testing, options) && simulateAll(options, chosen, { simulation, hunting, testing })
 
-    const round = firstRound(options, chosen, { asked: options.seeds, usual: defaultSeeds })
-    return simulateWith(options, chosen, { simulation, hunting, testing }, round)
+    const shortenedBy = seeds < enoughTries.runs ? "--seeds" : undefined
+    if (milestone) printMilestone(milestone, { passes, shortenedBy }, given)
+    return passes
   })
+}
+
+function simulateAll(options: SimulateOptions, chosen: ChosenRaft, tools: Tools): boolean {
+  if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
+
+  const round = firstRound(options, chosen, { asked: options.seeds, usual: defaultSeeds })
+  return simulateWith(options, chosen, tools, round)
 }
 
 /** Makes one round of runs and prints their result. Returns true if none failed. */

@@ -5,13 +5,12 @@ import { bold, icon, red, wrap } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
 import type { ToolChoice } from "../../../raft/under-test/with-raft.ts"
-import { isDeterministic } from "../../../raft/scenes/saved-scenes.ts"
+import { isDeterministic, type SceneLabels } from "../../../raft/scenes/saved-scenes.ts"
 import { printNothingFound, printWarning, type TryCount } from "./effort.ts"
 import { printTrace } from "./print-trace.ts"
 
 /**
  * Shrinks and prints a schedule that violates a property.
- * @param earlierCount  how many counterexamples for the same property have been printed already
  * @returns the violation in the shrunk schedule
  */
 export function printFound(
@@ -19,12 +18,12 @@ export function printFound(
   testing: Testing,
   found: Omit<Found, "seed">,
   options: ToolChoice,
-  earlierCount = 0,
+  labels?: SceneLabels,
 ): Violation {
   const { raft, program } = chosen
   const { property, what } = found.violation
   if (isDeterministic(testing, raft, found.schedule)) {
-    return printTrace(testing, chosen, found.schedule, options, earlierCount) ?? found.violation
+    return printTrace(testing, chosen, found.schedule, options, labels) ?? found.violation
   }
 
   if (program) {
@@ -43,7 +42,7 @@ export function printFound(
  * The situation that a search must reach at least once. Without a leader nothing is committed, so finding no violation
  * means nothing.
  */
-const leaderElected = "a leader is elected"
+export const leaderElected = "a leader is elected"
 
 /**
  * Prints that no violation was found, and which situations were never tested.

@@ -3,6 +3,7 @@ import type { Command } from "commander"
 import {
   lazyAction,
   integer,
+  milestoneOption,
   onOption,
   programOptions,
   projectOption,
@@ -16,6 +17,7 @@ const firstClientPort = 8001
 
 export function addSeeCommands(program: Command): void {
   withPageOptions(programOptions(program.command("lab"), "cluster"))
+    .addOption(milestoneOption("use the network and the crashes of this milestone of the capstone", "cluster"))
     .summary("watch a Raft cluster in the browser, and find its mistakes")
     .description(
       "watch your own Raft cluster in the browser, or a counterexample or a failing test, and see the reason for each step",

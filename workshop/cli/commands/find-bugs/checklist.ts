@@ -1,0 +1,101 @@
+/** Runs and prints the checklist of scenarios with which `search` and `simulate` begin for a Raft behind `--program`. */
+import type { Schedule } from "../../../../projects/08-testing/contract.ts"
+import { print } from "../../../lib/text/output.ts"
+import { bold, count, dim, icon, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
+import type { TestingWithInvariants } from "../../../raft/invariants/with-invariants.ts"
+import { runScenario, type ScenarioResult } from "../../../raft/program/checklist/run-scenario.ts"
+import { scenarios, type Scenario } from "../../../raft/program/checklist/scenarios.ts"
+import { saveSchedule } from "../../../raft/scenes/saved-scenes.ts"
+import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
+import type { ToolChoice } from "../../../raft/under-test/with-raft.ts"
+import { printFound } from "./verdict.ts"
+
+interface ChecklistOptions extends Omit<ToolChoice, "servers"> {
+  /** Without it, each scenario has the size that suits it. */
+  readonly servers: number | undefined
+  readonly keepGoing?: boolean
+}
+
+/**
+ * Runs the scenarios up to the first that fails, or all of them with `--keep-going`. It does nothing for a Raft of the
+ * course's design, which has its suites.
+ * @returns whether none has failed
+ */
+export function runChecklist(chosen: ChosenRaft, testing: TestingWithInvariants, options: ChecklistOptions): boolean {
+  const { program, raft } = chosen
+  if (!program) return true
+
+  const { milestone = Infinity, servers, keepGoing } = options
+  const setup = { testing, raft, servers, assumptions: program.assumptions, occurred: program.occurred }
+  const due = scenarios.filter((scenario) => scenario.milestone.n <= milestone)
+
+  let passes = true
+  for (const scenario of due) {
+    const result = runScenario(scenario, setup)
+    chosen.confirmResult()
+
+    const hasFailed = printResult(scenario, result, { chosen, testing, options })
+    if (hasFailed && !keepGoing) return false
+    passes &&= !hasFailed
+  }
+
+  if (due.length > 0) print("")
+  return passes
+}
+
+interface Printing {
+  readonly chosen: ChosenRaft
+  readonly testing: TestingWithInvariants
+  readonly options: ChecklistOptions
+}
+
+/** @returns whether the scenario has failed */
+function printResult({ id, title }: Scenario, result: ScenarioResult, printing: Printing): boolean {
+  const { outcome, schedule, summary } = result
+  const { chosen, testing } = printing
+  const options = { ...printing.options, servers: schedule.servers }
+
+  switch (outcome.kind) {
+    case "passed":
+      print(`${icon.pass} ${title}`)
+      return false
+
+    case "not reached":
+      print(`${icon.todo} ${title}\n  ${dim(wrap(`Not reached: ${outcome.why}.`, 2))}`)
+      return false
+
+    case "unsafe":
+      print(`${icon.fail} ${bold(title)}\n`)
+      printFound(chosen, testing, { schedule, violation: outcome.violation }, options, { name: id })
+      return true
+
+    case "not live": {
+      const { expected, got } = outcome
+      print(`${icon.fail} ${bold(title)}\n`)
+      if (summary.length > 0) print(formatField("scenario", summary.join(" ")))
+      print(`${formatField("expected", expected)}\n${formatField("got", got)}\n`)
+      print(wrapForTerminal(formatLastActions(printing, schedule)))
+
+      const note = `${expected} When this run was recorded, that did not happen. ${got}`
+      saveSchedule(testing, chosen.raft, schedule, options, { name: id, title, note }).forEach(print)
+      return true
+    }
+  }
+}
+
+const labelWidth = 12
+
+const formatField = (label: string, text: string): string =>
+  dim(`  ${label}`.padEnd(labelWidth)) + wrap(text, labelWidth)
+
+const shownActions = 6
+
+/** The end of a schedule's trace, with the table of the logs. The lab has the rest. */
+function formatLastActions({ chosen, testing }: Printing, schedule: Schedule): string {
+  const lines = testing.explain(chosen.raft, schedule, []).split("\n")
+  const first = Math.max(1, schedule.actions.length - shownActions + 1)
+  const start = lines.findIndex((line) => line.trimStart().startsWith(`${first}. `))
+
+  const heading = `The run has been cut to ${count(schedule.actions.length, "action")}, of which these are the last:`
+  return [dim(heading), "", ...lines.slice(start)].join("\n")
+}
