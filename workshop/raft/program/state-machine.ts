@@ -14,8 +14,8 @@ export interface StateMachine {
   /** Whether a command was applied since the last snapshot was asked for or restored. */
   readonly hasNewCommands: boolean
   /**
-   * Set once this state machine can no longer be checked: after a violation, or after it has restored a snapshot of
-   * entries that no server was seen to commit.
+   * Set once this state machine can no longer be checked: after a violation, or after it has applied or restored
+   * entries whose commit could not be seen.
    */
   readonly isUnverifiable?: true
 }
@@ -91,6 +91,7 @@ function applyOne(
   const hasRightIndex = claimed === undefined || claimed === index + 1
   const isNext = next !== undefined && next.command === commands.decode(text) && hasRightIndex
   if (isNext) return { index: index + 1, hasNewCommands: true }
+  if (node.isStale) return { index, hasNewCommands: false, isUnverifiable: true }
 
   const where = index < snapshotIndex ? ", which only its snapshot has" : ""
   const expected = next

@@ -72,7 +72,7 @@ function printResult({ id, title }: Scenario, result: ScenarioResult, printing: 
     case "not live": {
       const { expected, got } = outcome
       print(`${icon.fail} ${bold(title)}\n`)
-      if (summary.length > 0) print(formatField("scenario", summary.join(" ")))
+      if (summary.length > 0) print(formatField("scenario", summary.join("\n")))
       print(`${formatField("expected", expected)}\n${formatField("got", got)}\n`)
       print(wrapForTerminal(formatLastActions(printing, schedule)))
 

@@ -14,6 +14,7 @@ import {
   longRunEvery,
   planRun,
   usualServers,
+  type RunPlan,
   type SimulationRequest,
 } from "../../../raft/simulation/plan.ts"
 import {
@@ -78,7 +79,9 @@ interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
  * fails. A Raft behind `--program` goes through the checklist first, since a simulation cannot fail it for being stuck.
  */
 export async function simulate(given: SimulateOptions): Promise<boolean> {
-  const milestone = milestoneFor("simulate", given.milestone)
+  // A command that reproduces one run has `--faults`. It needs `--milestone` only to choose the Raft.
+  const named = milestoneFor("simulate", given.milestone)
+  const milestone = given.faults === undefined ? named : undefined
   const seeds = given.seeds ?? enoughTries.runs
   const options = resolveOptions(milestone ? { ...given, untilFailure: true, seeds } : given)
   const heading = milestone ? formatMilestone(milestone) : formatHeading(options)
@@ -123,7 +126,7 @@ function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools
     unit: "runs",
     count: round.earlier?.tries ?? runs,
   })
-  if (slow.length > 0) printWarning(`It stopped making progress with seed ${clip(slow.join(", "), 60)}. ${notJudged}`)
+  printSlowSeeds(slow, options, chosen)
   printCoverage(chosen.program)
 
   const seedsLeft = seed + round.maxTries - 1 - last.seed
@@ -141,6 +144,17 @@ function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools
   return true
 }
 
+function printSlowSeeds(seeds: readonly number[], options: SimulateOptions, chosen: ChosenRaft): void {
+  const [first] = seeds
+  if (first === undefined) return
+
+  printWarning(`It stopped making progress with seed ${clip(seeds.join(", "), 60)}. ${notJudged}`)
+  print(`${dim("To see one:")} ${cyan(formatRunCommand(planRun(options, first, true), first, chosen))}`)
+}
+
+const formatRunCommand = (plan: RunPlan, seed: number, { repeatOptions }: ChosenRaft): string =>
+  `npx workshop simulate ${formatPlan(plan)}${repeatOptions} --seed ${seed}`
+
 function reportLastRun(
   { found, last }: SeedSearchResult,
   options: SimulateOptions,
@@ -152,8 +166,7 @@ function reportLastRun(
   printRun(last, options.trace)
   printVerdict(last)
 
-  const command = `npx workshop simulate ${formatPlan(last.plan)}${chosen.repeatOptions} --seed ${last.seed}`
-  print(`${dim("To reproduce:")} ${cyan(command)}`)
+  print(`${dim("To reproduce:")} ${cyan(formatRunCommand(last.plan, last.seed, chosen))}`)
 
   if (found) {
     options.onViolation?.(found.problems.join("\n"))

@@ -129,7 +129,7 @@ export function expectCatchUp(cluster: ScriptedCluster, group: readonly ServerId
   if (committed === undefined) {
     const last = commands.at(-1) ?? command
     fail(
-      `${describeNetwork(group)}, so ${group.length === 1 ? "it" : "they all"} should store and commit ${last}.`,
+      `${describeNetwork(group)}, so ${group.length === 1 ? "it" : "each of them"} should store and commit ${last}.`,
       `${afterAllRounds}, ${describeLag(cluster, group, last)}.`,
     )
   }

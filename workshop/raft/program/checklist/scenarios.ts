@@ -122,12 +122,16 @@ function catchUp(cluster: ScriptedCluster): void {
   cluster.summary.push("n3 is reconnected.")
   expectCatchUp(cluster, cluster.all, missed)
 
-  // A new leader guesses too high for a follower whose log is short, and for one with entries that conflict.
+  // The next leader guesses too high for n3, whose log is short.
   expectCommit(cluster, cluster.except("n3"), 6)
-  appendAlone(cluster, "n1", 3)
+  appendAlone(cluster, "n1", 5)
   elect(cluster, "n2", cluster.except("n1"))
   expectCommit(cluster, cluster.except("n1"), 2)
-  elect(cluster, "n3", cluster.all)
+
+  // Now n1 has the longest log, but must lose the election, and have its last entries replaced.
+  cluster.loseMessages()
+  cluster.summary.push("n2 is cut off, and n1 is reconnected.")
+  expectCommit(cluster, cluster.except("n2"))
   expectCommit(cluster, cluster.all)
 }
 

@@ -9,7 +9,7 @@ import { count, formatList } from "../../../lib/text/style.ts"
 import { giveUp } from "./outcome.ts"
 import type { ScriptedCluster } from "./scripted-cluster.ts"
 
-const limits = { timeouts: 12, heartbeats: 60, proposals: 10 }
+const limits = { timeouts: 12, heartbeats: 60, heartbeatsToDepose: 5, proposals: 10 }
 
 /** After this many timeouts of a candidate in vain, the voters' timers fire too. */
 const timeoutsPerVoterTimeout = 4
@@ -75,10 +75,10 @@ export function begin(cluster: ScriptedCluster): void {
   sendHeartbeats(cluster, "n1", cluster.all, { atMost: 2 })
 }
 
-/** Lets a former leader learn of a newer term from these servers, which have no leader among them. */
+/** Lets a former leader send heartbeats to servers in a newer term, whose refusals make most designs step down. */
 export function depose(cluster: ScriptedCluster, server: ServerId, informed: readonly ServerId[]): void {
   cluster.loseMessages()
-  sendHeartbeats(cluster, server, [server, ...informed], { until: () => !cluster.leads(server) })
+  sendHeartbeats(cluster, server, [server, ...informed], { atMost: limits.heartbeatsToDepose })
 }
 
 /** Makes a leader append commands that no other server receives, and returns the last one. */
