@@ -1,5 +1,6 @@
 /** Fills in the README of an exported repository, which says who wrote which part. */
 import { join, posix } from "node:path"
+import { capstone } from "../../course/capstone.ts"
 import { readText } from "#host/files"
 import { isStudentTest } from "../../course/project-files.ts"
 import { isWrittenByStudents, skeletonOf } from "../../course/skeletons.ts"
@@ -62,8 +63,11 @@ export function formatReadme(files: readonly LinkedFile[], { name, stage, checks
   return template.replace(/\{\{(\w+)\}\}/g, (placeholder, key: string) => values[key] ?? placeholder)
 }
 
+const filesBelow = (path: string, files: readonly LinkedFile[]): readonly LinkedFile[] =>
+  files.filter(({ exportedPath }) => exportedPath.startsWith(`${path}/`))
+
 const filesOf = (stage: Stage, files: readonly LinkedFile[]): readonly LinkedFile[] =>
-  files.filter(({ exportedPath }) => exportedPath.startsWith(`${folder("projects", stage)}/`))
+  filesBelow(folder("projects", stage), files)
 
 /** The rows of the table that lists each folder's files by author. */
 function formatFolders(files: readonly LinkedFile[]): string {
@@ -72,8 +76,9 @@ function formatFolders(files: readonly LinkedFile[]): string {
     purpose: purposes[stage.n] ?? stage.title,
     inFolder: filesOf(stage, files),
   }))
-  const tools = files.filter(({ exportedPath }) => exportedPath.startsWith(`${toolsFolder}/`))
-  rows.push({ path: toolsFolder, purpose: `the course's fuzzer, in \`${toolsFolder}\``, inFolder: tools })
+  const addRow = (path: string, purpose: string) => rows.push({ path, purpose, inFolder: filesBelow(path, files) })
+  addRow(capstone.folder, "a second Raft, of my own design, which the servers don't use")
+  addRow(toolsFolder, `the course's fuzzer, in \`${toolsFolder}\``)
 
   const elsewhere = files.filter((file) => !rows.some(({ inFolder }) => inFolder.includes(file)))
   rows.push({ path: "projects", purpose: "my other files", inFolder: elsewhere })

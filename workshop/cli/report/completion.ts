@@ -18,6 +18,7 @@ import { readSpec } from "../../course/spec.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
 import { formatOwnServerOffer, isOwnServerDue } from "./own-server.ts"
 import { importedStages } from "../../course/imported-stages.ts"
+import { capstone } from "../../course/capstone.ts"
 import { reviewOf } from "../../course/reviews.ts"
 
 /** Messages for projects that end with something students can demonstrate. */
@@ -25,7 +26,7 @@ const builtRaft = `${bold("You have built Raft.")} Things to try:
   ${cyan("npx workshop cluster")}  runs a database on it
   ${cyan("npx workshop lab")}      shows it step by step
   ${cyan("npx workshop search")}   tries to break it
-To design one of your own, read ${cyan("docs/test-your-raft/design-your-own.md")}.
+To write it again from a blank file, read ${cyan(capstone.page)}
 `
 const builtDatabase = `${bold("You have built a distributed database.")} Start it with ${cyan("npx workshop cluster")}, and kill its leader.\n`
 const wroteFeature = `${bold("Your roll call works.")} Watch it: ${cyan("npx workshop run docs/examples/03-roll-call.ts")}

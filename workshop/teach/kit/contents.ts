@@ -9,7 +9,8 @@ import { referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { sectionsFor } from "../../lib/text/template.ts"
-import { reviewOf } from "../../course/reviews.ts"
+import { capstone } from "../../course/capstone.ts"
+import { reviewOf, reviewsFolder } from "../../course/reviews.ts"
 import { routeFile } from "../../course/routes.ts"
 import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
@@ -143,14 +144,29 @@ export function referencePaths(stage: Stage): readonly string[] {
   return review === undefined ? code : [...code, review]
 }
 
-/** The files that a kit gets when a project's solution is released. */
-export function referenceFiles(stage: Stage): Files {
-  const files: Files = readFiles(referencePaths(stage))
-  const review = reviewOf(stage)
-  if (review === undefined) return files
+/** The files in `solutions/` of a kit in which these projects are released. */
+export function releasedFiles(released: readonly Stage[]): Files {
+  const files: Files = new Map(released.flatMap((stage) => [...withLinksForKit(referencePaths(stage))]))
 
-  const inKit = [...Object.keys(readSkeletons()), ...copiedPaths(), ...files.keys()]
-  return files.set(review, withoutDeadLinks(review, read(review), inKit))
+  // The capstone's answer is all of Raft, so it would give away any of these projects.
+  const raftProjects = stages.filter(({ kind }) => kind === "raft")
+  if (!raftProjects.every((stage) => released.includes(stage))) return files
+
+  const answer = [...filesIn(capstone.solution), capstone.review]
+  return new Map([...files, ...withLinksForKit(answer, raftProjects.flatMap(referencePaths))])
+}
+
+/**
+ * Reads files that are released together. A review keeps only its links to those, and to what every kit has.
+ * @param releasedBefore  other files that the kit is sure to have by then
+ */
+function withLinksForKit(paths: readonly string[], releasedBefore: readonly string[] = []): Files {
+  const inKit = [...Object.keys(readSkeletons()), ...copiedPaths(), ...releasedBefore, ...paths]
+  const files: Files = readFiles(paths)
+
+  const reviews = paths.filter((path) => path.startsWith(`${reviewsFolder}/`))
+  for (const review of reviews) files.set(review, withoutDeadLinks(review, read(review), inKit))
+  return files
 }
 
 /** The packages that a kit's folders and sealed suites need, and the tools that a student runs through npm. */

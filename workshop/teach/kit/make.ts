@@ -9,7 +9,7 @@ import type { Kit } from "../../course/sealed/kit-info.ts"
 import { folder, kitFile, referenceFolders, stages, stagesOf, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
-import { commandFiles, plainFiles, referenceFiles, type SealedParts } from "./contents.ts"
+import { commandFiles, plainFiles, releasedFiles, type SealedParts } from "./contents.ts"
 import type { UpdatePlan } from "../../course/update/plan.ts"
 import { requireReadyToCommit, applyUpdate } from "../../course/update/update.ts"
 import { commitKitFiles, initRepository, isExecutableScript } from "./history.ts"
@@ -99,7 +99,7 @@ async function composeKit({ suites, references, released, repositoryUrl }: KitCo
     ...plainFiles({ suites, references }), // these may replace the command's record of the skeletons
     ...(suites ? await sealSuites() : []),
     ...(references ? await sealReferences() : []),
-    ...released.flatMap((stage) => [...referenceFiles(stage)]),
+    ...releasedFiles(released),
   ])
   const sealedFiles = [...files].filter(([path]) => path.startsWith("sealed/"))
 
@@ -131,7 +131,9 @@ export function releaseSolutions(out: string, kit: Kit, projects: readonly Stage
   requireReleasesCommitted(out, alreadyReleased)
 
   const added = projects.filter((stage) => !alreadyReleased.includes(stage))
-  const files: Files = new Map(added.flatMap((stage) => [...referenceFiles(stage)]))
+  const releasedBefore = stagesOf(kit.released)
+  const files = releasedFiles([...releasedBefore, ...added])
+  for (const path of releasedFiles(releasedBefore).keys()) files.delete(path)
 
   const inFolders = added.flatMap(referenceFolders).flatMap((path) => filesIn(path, out))
   const taken = [...inFolders, ...files.keys()].find((path) => existsSync(join(out, path)))

@@ -1,6 +1,7 @@
 /** Which of a student's files `grade` reads. `test` refuses a project that needs any other. */
 import { lstatSync, readdirSync } from "node:fs"
 import { join, posix } from "node:path"
+import { capstone } from "../../course/capstone.ts"
 import { isStudentTest } from "../../course/project-files.ts"
 
 export const limits = {
@@ -22,9 +23,12 @@ const forbiddenCharacter = /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u
 const unwanted =
   /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MACOSX|__virtual__|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
 
+/** In an upload, a student's repository may be in a subfolder. */
+const isInCapstone = (path: string): boolean => `/${path}/`.includes(`/${capstone.folder}/`)
+
 export const depthOf = (path: string): number => path.split("/").length
 export const isWanted = (path: string): boolean =>
-  !unwanted.test(path) && !isStudentTest(path) && depthOf(path) <= limits.depth
+  !unwanted.test(path) && !isStudentTest(path) && !isInCapstone(path) && depthOf(path) <= limits.depth
 
 /** Whether a file counts as source: the bundler can import it, or it is in a folder made by `start --language`. */
 export const isSource = (path: string): boolean => /\.([cm]?[jt]s|[jt]sx|json|txt)$|^projects\/[a-z]+\//.test(path)
@@ -47,6 +51,7 @@ export function whyPathOrSizeIsRejected(path: string, size: number | null): stri
 /** Returns the reason why `grade` would not read this file of `sourceRoot`, or `undefined` if it would read it. */
 export function whyFileIsNotGraded(sourceRoot: string, path: string): string | undefined {
   if (isStudentTest(path)) return "it is a test; move the code that your project needs to another file"
+  if (isInCapstone(path)) return "it belongs to the capstone; copy the code that your project needs into that project"
   if (!isWanted(path)) return "its path is too deep, or has a name that tools use, such as node_modules; move it"
   if (!isSource(path)) return "its name must end in .ts, .js, .json or .txt"
 
