@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { capstone } from "../../course/capstone.ts"
 import { reviewOf } from "../../course/reviews.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
@@ -39,15 +40,26 @@ test.for(stagesOfTheDays)("the days that the overview shows for project $n lead 
 
 test.for(stagesOfTheDays)("the review of project $n quotes only code that verify runs", (stage) => {
   const path = reviewOf(stage) ?? expect.fail("the project has no review")
+  expectQuotations(path, (marker) => codeNamedBy(marker, stage))
+})
+
+test("the capstone's review quotes its answer, whose adapter is the empty one, filled in", () => {
+  expectQuotations(capstone.review, () => read(`${capstone.solution}/raft.ts`))
+
+  const plumbingOf = (path: string) => read(path).split("// Your Raft calls the next four methods")[1]
+  expect(plumbingOf(`${capstone.solution}/adapter.ts`) ?? "missing").toBe(plumbingOf(capstone.emptyAdapter))
+})
+
+function expectQuotations(path: string, codeFor: (marker: string) => string): void {
   const { fences } = parseDocument(path, read(path))
   const quotations = fences.filter(({ language, comment }) => language === "ts" || comment?.startsWith("from "))
   expect(quotations).not.toEqual([])
 
   for (const { comment = "", line, lines } of quotations) {
-    const code = withoutSpaces(codeNamedBy(comment, stage))
+    const code = withoutSpaces(codeFor(comment))
     const quoted = lines.map(({ text }) => text).join("\n")
 
     const outdated = quoted.split("// …").filter((passage) => !code.includes(withoutSpaces(passage)))
     expect(outdated, `${path}:${line}`).toEqual([])
   }
-})
+}

@@ -86,6 +86,7 @@ test.each<[code: string, named: string, ...helpers: string[]]>([
   ['await import(["node", "os"].join(":"))', computedImportAdvice],
   ["await import(`./lib/${process.pid}.ts`)", computedImportAdvice, "lib/a.ts"],
   ['import "../../shared.ts"', "../../shared.ts", "../../shared.ts"],
+  ['import "../my-raft/log.ts"', "capstone", "../my-raft/log.ts"],
   ['import "./big.ts"', "250 kB", "big.ts"],
   ['import "./a&b.ts"', "_./@()+,~-", "a&b.ts"],
   ['import "./helper"', ".json", "helper"],

@@ -6,6 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { capstone } from "../../../course/capstone.ts"
 import { kit } from "../../../teach/commands/kit.ts"
 import { readKit } from "../../../course/sealed/kit-info.ts"
 import { filesIn, typeScriptFilesIn } from "../../../lib/files.ts"
@@ -323,6 +324,21 @@ test("a release adds the solution and changes nothing else, and only then can a 
 
   await student.expectSuccess("solution 4 --yes", /solutions\/04-the-log\/index\.ts.*reviews\/04-the-log\.md/)
   await student.expectSuccess("diff 4 --yes", "-// mine")
+})
+
+test("the capstone works in a kit, and its answer comes with the last of projects 4 to 7", async () => {
+  const student = newStudent()
+  student.write(capstone.adapter, student.read(capstone.emptyAdapter))
+  await student.expectFailure("search --milestone 2", "npx workshop lab failover")
+
+  const answerFiles = () => filesIn("solutions", student.path).filter((path) => path.includes("my-raft"))
+  await instructor.expectSuccess(`kit ${student.path} --with-reference 4,6,7`, "projects 4, 6 and 7")
+  expect(answerFiles()).toEqual([])
+
+  git(student.path, ["add", "--all"])
+  git(student.path, ["commit", "--message", "Release solutions"])
+  await instructor.expectSuccess(`kit ${student.path} --with-reference 5`, "project 5")
+  expect(answerFiles()).toEqual([...filesIn(capstone.solution), capstone.review])
 })
 
 test.each([

@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { capstone } from "../../../course/capstone.ts"
 import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
 import { filesIn, typeScriptFilesIn } from "../../../lib/files.ts"
 import { root } from "../../../lib/root.ts"
@@ -62,6 +63,9 @@ function secretPassages(): ReadonlyMap<string, string> {
 
     for (const passage of passagesOf(skeleton)) sources.delete(passage)
   }
+
+  // The adapter of the capstone's answer is the empty one, filled in.
+  for (const passage of passagesOf(read(capstone.emptyAdapter))) sources.delete(passage)
 
   // The student's work keeps much of the skeletons, and follows the pages.
   for (const passage of Object.values(readSkeletons()).flatMap(passagesOf)) {
@@ -141,7 +145,7 @@ const longLine = 30
  */
 export function secretLines(): ReadonlySet<string> {
   const linesIn = (folder: string) => typeScriptFilesIn(folder).flatMap((path) => linesOf(read(path)))
-  const tools = ["workshop", "docs/tla"].flatMap(linesIn)
+  const tools = ["workshop", "docs/tla", "docs/adapters"].flatMap(linesIn)
   const common = new Set([...Object.values(readSkeletons()).flatMap(linesOf), ...tools])
 
   const lines = [...linesIn("solutions"), ...linesIn("tests")]

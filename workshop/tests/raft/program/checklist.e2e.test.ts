@@ -1,0 +1,76 @@
+/** Tests that the checklist is fair and sharp, and that a milestone's exit code says whether it is reached. */
+import { expect, onTestFinished, test } from "vitest"
+import { scenarios } from "../../../raft/program/checklist/scenarios.ts"
+import { openProgram } from "../../../raft/program/index.ts"
+import { loadProgram } from "../../../raft/scenes/load-raft.ts"
+import { findScene } from "../../../raft/scenes/saved-scenes.ts"
+import { exitCodes, expectUsageError } from "../../helpers/run-here.ts"
+import { unwrap } from "../../helpers/text.ts"
+import { runWithProgram } from "./adapters.ts"
+import { answerWith, correctDesigns, countsOldReply, followersNeverCommit, mistakes } from "./designs.ts"
+
+const { success, failure } = exitCodes
+
+/** The scenarios that a run has not reached, with the reasons. */
+const notReachedIn = (out: string): readonly string[] => out.match(/^· .*\n.*/gm)?.map(unwrap) ?? []
+
+test.for(Object.entries(correctDesigns))("no scenario fails a Raft that %s", async ([, edits]) => {
+  const out = await runWithProgram(answerWith(...edits), "search --schedules 1", success, "1 schedule")
+  expect(notReachedIn(out)).toMatchSnapshot()
+})
+
+test.for(mistakes)("a Raft that $behaviour fails, and the lab shows it", async ({ milestone, scenario, edits }) => {
+  const program = answerWith(...edits)
+  await runWithProgram(program, `search --milestone ${milestone - 1} --schedules 1`, success, "ilestone")
+
+  const out = await runWithProgram(program, `search --milestone ${milestone}`, failure, `lab ${scenario} --program`)
+  const opened = openProgram({ program, milestone })
+  onTestFinished(() => opened?.close())
+
+  const scene = findScene(scenario)
+  const { stepRecords } = (await loadProgram(opened)).replay(scene)
+  expect(stepRecords.filter(({ possible }) => !possible)).toEqual([])
+
+  // The lab finds a violation by itself. If nothing has happened, a note at the last step says what should have.
+  const last = stepRecords.at(-1)
+  const note = scene.notes.find(({ at }) => at === stepRecords.length)
+  const shown = (last?.broken ?? last?.brokenInvariant)?.what ?? note?.text ?? expect.fail(out)
+  expect(unwrap(out)).toContain(shown.split(". ")[0])
+  expect(shown).toMatchSnapshot()
+})
+
+test("every scenario is needed for some mistake", () => {
+  expect(new Set(mistakes.map(({ scenario }) => scenario))).toEqual(new Set(scenarios.map(({ id }) => id)))
+})
+
+test.for([1, 2, 3, 4, 6, 7])("--servers %i is the size of every cluster", async (servers) => {
+  const out = await runWithProgram(answerWith(), `search --servers ${servers} --schedules 1`, success, "1 schedule")
+  const otherReasons = notReachedIn(out).filter((line) => !/at least \d servers/.test(line))
+
+  expect(otherReasons).toEqual([])
+  expect(out.includes("at least 5 servers")).toBe(servers < 5)
+})
+
+test("a scenario finds its mistake in a larger cluster too", async () => {
+  await runWithProgram(answerWith(countsOldReply), "search --servers 6", failure, "in a cluster of 6")
+})
+
+test("simulate does not call a Raft live that is stuck, and --keep-going goes on to the fuzzer", async () => {
+  const program = answerWith(followersNeverCommit)
+
+  expect(await runWithProgram(program, "simulate --seconds 14", failure, "but not by n2 and n3")).not.toContain("live")
+  await runWithProgram(program, "search --keep-going --schedules 2", failure, /✘ .* ✘ .* 2 schedules/)
+})
+
+test("a milestone is reached only with all its tries, and by its own command", async () => {
+  const program = answerWith()
+
+  await runWithProgram(program, "search --milestone 2 --servers 2", success, /2 is reached.* --milestone 3/)
+  await runWithProgram(program, "search --milestone 5 --schedules 1", success, /with 5 servers.*Leave out --schedules/)
+  await runWithProgram(program, "simulate --milestone 6 --seeds 1", success, "Leave out --seeds")
+
+  await expectUsageError("search --milestone 6", "npx workshop simulate --milestone 6")
+  await expectUsageError("simulate --milestone 3", "npx workshop search --milestone 3")
+  await expectUsageError("search --milestone 3 --no-restarts", "--no-restarts")
+  await expectUsageError("search --milestone 7", "1 to 6")
+})

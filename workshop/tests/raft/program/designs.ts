@@ -1,0 +1,140 @@
+/** Other correct designs of the capstone's answer, and mistakes in it. Each is a list of edits to its two files. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { buildSync } from "esbuild"
+import { capstone } from "../../../course/capstone.ts"
+import { root } from "../../../lib/root.ts"
+import { applyEdits } from "../../../test-runner/suite/mutants.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import type { Edit } from "./adapters.ts"
+
+const inRaft = (find: string, replace: string): Edit => ["raft.ts", find, replace]
+const inAdapter = (find: string, replace: string): Edit => ["adapter.ts", find, replace]
+
+/** The command for the answer's adapter, with edits. It is bundled, so its types are not checked. */
+export function answerWith(...edits: readonly Edit[]): string {
+  function edited(name: string): string {
+    const own = edits.filter(([file]) => file === name).map(([, find, replace]) => ({ find, replace }))
+    return applyEdits(readFileSync(join(root, capstone.solution, name), "utf8"), own, name)
+  }
+
+  const folder = makeFolder({ "raft.ts": edited("raft.ts"), "adapter.ts": edited("adapter.ts") })
+  const outfile = join(folder, "adapter.mjs")
+  buildSync({ entryPoints: [join(folder, "adapter.ts")], outfile, bundle: true, format: "esm", platform: "node" })
+  return `"${process.execPath}" "${outfile}"`
+}
+
+const first = (signature: string, code: string): Edit => inRaft(signature, `${signature}\n${code}\n`)
+const onTimeout = (code: string) => first("onElectionTimeout(): void {", code)
+const onHeartbeat = (code: string) => first("onHeartbeatTimeout(): void {", code)
+const onPropose = (code: string) => first("propose(command: string): boolean {", code)
+const onReceive = (code: string) => first("receive(from: ServerId, message: Message): void {", code)
+
+/** An expression that is true in every nth evaluation. */
+const every = (n: number): string => `((this.calls = (this.calls ?? 0) + 1) % ${n} === 0)`
+
+const withoutNoOp = inRaft("this.#appendAndReplicate(leader, null)", "this.#replicateToAll(leader)")
+const notesLeader = first("= request\n", "this.hasHeard = true")
+const resetsOnEntries = 'this.#role = { name: "follower" }\n    this.#host.resetElectionTimer()\n'
+const neverResets = inRaft(resetsOnEntries, 'this.#role = { name: "follower" }\n')
+const report = "return { role, term: currentTerm, vote: votedFor, log: entries, commit: commitIndex }"
+
+export const correctDesigns: Readonly<Record<string, readonly Edit[]>> = {
+  "is the answer": [],
+  "has no no-op entry": [withoutNoOp],
+  "sends its whole log": [inRaft("this.#maxEntries = maxEntries", "this.#maxEntries = Infinity")],
+  "sends one entry with every fifth heartbeat": [
+    inRaft("this.#maxEntries = maxEntries", "this.#maxEntries = 1"),
+    inRaft("this.#save()\n\n    this.#replicateToAll(leader)", "this.#save()"),
+    inRaft("if (isNews &&", "if (false &&"),
+    inRaft("Math.min(prevLogIndex, this.#log.length + 1)", "prevLogIndex"),
+    onHeartbeat(`if (!${every(5)}) return`),
+  ],
+  "answers every reply with a request": [inRaft("if (isNews && progress.nextIndex <= this.#log.length)", "")],
+  "ignores requests from older terms": [inRaft("return this.#refuseStale(from, message)", "return")],
+  "has leader stickiness": [
+    notesLeader,
+    onTimeout("this.hasHeard = false"),
+    onReceive('if (message.type === "RequestVote" && (this.hasHeard || this.#role.name === "leader")) return'),
+  ],
+  "lets its timer run, and ignores it after a heartbeat": [
+    notesLeader,
+    neverResets,
+    onTimeout("if (this.hasHeard) return void (this.hasHeard = false)"),
+  ],
+  "never lets n1 stand": [onTimeout('if (this.#id === "n1") return')],
+  "steps down after a few heartbeats": [onHeartbeat(`if (${every(7)}) this.#role = { name: "follower" }`)],
+  "drops most proposals": [onPropose(`if (!${every(7)}) return false`)],
+  "takes one command at a time": [onPropose("if (this.#commitIndex < this.#log.length) return false")],
+  "offers a choice": [inAdapter("return { role,", 'return { choices: ["10 ms pass"], role,')],
+  "hides every third state": [
+    inAdapter(
+      report,
+      `if (${every(3)}) return { ...this.shown, stale: true }\n${report.replace("{", "this.shown = {")}`,
+    ),
+  ],
+}
+
+export interface Mistake {
+  readonly behaviour: string
+  /** The first milestone that it does not reach. */
+  readonly milestone: number
+  /** The id of the scenario that fails. */
+  readonly scenario: string
+  readonly edits: readonly Edit[]
+}
+
+const mistake = (behaviour: string, milestone: number, scenario: string, ...edits: readonly Edit[]): Mistake => ({
+  behaviour,
+  milestone,
+  scenario,
+  edits,
+})
+
+const acceptsStale = (type: string): Edit =>
+  inRaft("if (message.term < this.#currentTerm)", `if (message.term < this.#currentTerm && message.type !== "${type}")`)
+
+export const countsOldReply = acceptsStale("AppendEntriesResponse")
+export const followersNeverCommit = inRaft("this.#commitUpTo(Math.min(leaderCommit, matchIndex))", "")
+
+export const mistakes: readonly Mistake[] = [
+  mistake("never stands twice", 2, "failover", onTimeout('if (this.#role.name === "candidate") return')),
+  mistake("never resets its timer", 2, "election-timers", neverResets),
+  mistake("counts a vote from an old term", 2, "late-votes", acceptsStale("RequestVoteResponse")),
+  mistake("wins with half of the votes", 2, "late-votes", inRaft("return servers >", "return servers >=")),
+  mistake("ignores every proposal", 3, "commit-and-apply", onPropose("return false;")),
+  mistake("never commits on its followers", 3, "commit-and-apply", followersNeverCommit),
+  mistake("never applies", 3, "commit-and-apply", inRaft("if (command !== null) this.#host.apply(command)", "")),
+  mistake("never moves nextIndex back", 3, "catch-up", inRaft("Math.min(guess, response.retryIndex)", "guess")),
+  mistake(
+    "demands both a later term and a longer log",
+    3,
+    "catch-up",
+    inRaft(
+      "if (lastLogTerm !== ownLastTerm) return lastLogTerm > ownLastTerm",
+      "if (lastLogTerm < ownLastTerm) return false",
+    ),
+  ),
+  mistake("counts a reply from an old term", 3, "re-election", countsOldReply),
+  mistake(
+    "keeps matchIndex when it is re-elected",
+    3,
+    "re-election",
+    inRaft("matchIndex: 0 }]))", "matchIndex: this.old?.get(peer).matchIndex ?? 0 }]))\nthis.old = followers"),
+  ),
+  mistake("commits an old entry", 3, "old-term", inRaft("if (this.#termAt(index) !== this.#currentTerm) return", "")),
+  mistake(
+    "truncates its log after every message",
+    4,
+    "repeated-messages",
+    inRaft("const firstNew = ", "const firstNew = 0 && "),
+  ),
+  mistake("counts a vote twice", 4, "late-votes", inRaft("votes.add(voter)", "votes.add(voter + votes.size)")),
+  mistake("does not save its vote", 5, "vote-after-restart", inRaft("saved?.votedFor ?? null", "null")),
+  mistake(
+    "does not save entries from a leader",
+    5,
+    "log-after-restart",
+    inRaft("(firstNew))\n      this.#save()", "(firstNew))"),
+  ),
+]
