@@ -7,6 +7,7 @@ import { runScenario, type ScenarioResult } from "../../../raft/program/checklis
 import { scenarios, type Scenario } from "../../../raft/program/checklist/scenarios.ts"
 import { saveSchedule } from "../../../raft/scenes/saved-scenes.ts"
 import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
+import { kindOf } from "../../../raft/under-test/findings.ts"
 import type { ToolChoice } from "../../../raft/under-test/with-raft.ts"
 import { printFound } from "./verdict.ts"
 
@@ -28,13 +29,14 @@ export function runChecklist(chosen: ChosenRaft, testing: TestingWithInvariants,
   const { milestone = Infinity, servers, keepGoing } = options
   const setup = { testing, raft, servers, assumptions: program.assumptions, occurred: program.occurred }
   const due = scenarios.filter((scenario) => scenario.milestone.n <= milestone)
+  const printing = { chosen, testing, options, shownKinds: new Set<string>() }
 
   let passes = true
   for (const scenario of due) {
     const result = runScenario(scenario, setup)
     chosen.confirmResult()
 
-    const hasFailed = printResult(scenario, result, { chosen, testing, options })
+    const hasFailed = printResult(scenario, result, printing)
     if (hasFailed && !keepGoing) return false
     passes &&= !hasFailed
   }
@@ -47,12 +49,14 @@ interface Printing {
   readonly chosen: ChosenRaft
   readonly testing: TestingWithInvariants
   readonly options: ChecklistOptions
+  /** The kinds of violation whose traces have been printed. One shallow bug can fail every scenario. */
+  readonly shownKinds: Set<string>
 }
 
 /** @returns whether the scenario has failed */
 function printResult({ id, title }: Scenario, result: ScenarioResult, printing: Printing): boolean {
   const { outcome, schedule, summary } = result
-  const { chosen, testing } = printing
+  const { chosen, testing, shownKinds } = printing
   const options = { ...printing.options, servers: schedule.servers }
 
   switch (outcome.kind) {
@@ -65,6 +69,12 @@ function printResult({ id, title }: Scenario, result: ScenarioResult, printing: 
       return false
 
     case "unsafe":
+      if (shownKinds.has(kindOf(outcome.violation))) {
+        print(`${icon.fail} ${title}\n  ${dim(wrap(`${outcome.violation.property}: violated as above.`, 2))}`)
+        return true
+      }
+
+      shownKinds.add(kindOf(outcome.violation))
       print(`${icon.fail} ${bold(title)}\n`)
       printFound(chosen, testing, { schedule, violation: outcome.violation }, options, { name: id })
       return true

@@ -54,7 +54,9 @@ const compacts = (id: string, term: number): Step => [id, { term, base: { index:
 const votes = (vote: string): Step => ["n1", { term: 2, vote }]
 /** The titles below call a stale server "hidden": its current state cannot be seen. */
 const goesStale: Step = ["n2", { stale: true }]
-const rivals = [leads("n1", 1), leads("n2", 2)]
+/** A leader must have a majority in its term, so n3 enters that term first. */
+const wins = (id: string, term: number): readonly Step[] => [["n3", { term }], leads(id, term)]
+const rivals = [...wins("n1", 1), ...wins("n2", 2)]
 
 const cases: readonly { behaviour: string; property?: string; steps: readonly Step[] }[] = [
   {
@@ -115,7 +117,7 @@ for (const { behaviour, property, steps } of cases) {
 
 test("the lab forgets a commit that was taken back", async () => {
   const branches = [
-    [leads("n1", 1), commits("n3", 1)],
+    [...wins("n1", 1), commits("n3", 1)],
     [...rivals, compacts("n1", 2), commits("n2", 2)],
   ]
   const { replay } = await loadProgram(scriptedAdapter(branches.flat()))

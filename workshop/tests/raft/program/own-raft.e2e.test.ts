@@ -1,6 +1,6 @@
 /**
- * Tests `--program` with the example adapters in docs/adapters, as they are and with planted bugs. Each bug comes with
- * a seed that finds it at once.
+ * Tests `--program` with the example adapters in docs/adapters, as they are and with planted bugs. A bug that the
+ * checklist does not find comes with a seed that finds it at once.
  */
 import { spawn } from "node:child_process"
 import { join } from "node:path"
@@ -45,22 +45,19 @@ const appliesWithIndex = (index: string): Edit =>
 const pythonBugs = [
   {
     behaviour: "votes twice",
-    options: "--seed 13",
     property: "Election Safety",
     mentions: "Ballot",
     edits: [inRaft("self.backed in (None, sender) and ", "")],
   },
   {
     behaviour: "counts a vote twice",
-    options: "--servers 5 --seed 80",
-    property: "Leader Completeness",
+    property: "the votes of a majority",
     mentions: "--no-duplicates",
     edits: countsTwice,
   },
   {
     behaviour: "saves nothing",
-    options: "--seed 2",
-    property: "A vote is never forgotten",
+    property: "Election Safety",
     mentions: "--no-restarts",
     edits: [savesNothing],
   },
@@ -75,37 +72,31 @@ const pythonBugs = [
   },
   {
     behaviour: "commits alone",
-    options: "",
     property: "on a majority",
     edits: [inRaft("[-self.majority]", "[-1]")],
   },
   {
     behaviour: "applies a command twice",
-    options: "--schedules 3",
     property: "applied in order",
     edits: [inRaft("execute(self.history[self.decided][1])", "execute(self.history[max(0, self.decided - 1)][1])")],
   },
   {
     behaviour: "applies a command with the wrong index",
-    options: "--schedules 3",
     property: "applied in order",
     edits: [appliesWithIndex("self.decided")],
   },
   {
     behaviour: "deletes a committed entry",
-    options: "--schedules 3",
-    property: "on a majority",
-    mentions: "Committed entries stay",
+    property: "Committed entries stay",
     edits: [
       inRaft(
         "        self.role = Follower()\n        self.world.restart_timer()\n",
-        "        self.role = Follower()\n        self.history = self.history[: self.decided] if self.decided >= 0 else self.history\n",
+        "        self.role = Follower()\n        self.world.restart_timer()\n        self.history = self.history[: self.decided] if self.decided >= 0 else self.history\n",
       ),
     ],
   },
   {
     behaviour: "throws",
-    options: "--schedules 3",
     property: "never throws",
     mentions: "raft.py:",
     edits: [inRaft("        if synced.ok:\n", "        assert synced.ok\n        if True:\n")],
@@ -118,9 +109,9 @@ describe("the Python adapter", () => {
     const searched = await runWithProgram(program, "search --schedules 10", exitCodes.success, "`base`")
     const simulated = await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")
 
-    // One item is about snapshots, and one about what is never tested. A short simulation has no crash and one leader.
+    // One item is about snapshots, and one about what is never tested.
     expect(untestedIn(searched)).toHaveLength(2)
-    expect(untestedIn(simulated)).toHaveLength(4)
+    expect(untestedIn(simulated)).toHaveLength(2)
   })
 
   test("may give the index of each command that it applies", async (context) => {
@@ -131,20 +122,23 @@ describe("the Python adapter", () => {
   })
 
   test("in a hunt, it is a warning to make no progress, and a failure never to answer a client", async (context) => {
-    const mute = pythonAdapter(context, inAdapter("self.peer.on_pulse()", "pass"))
+    // Both mistakes hide from the checklist, whose commands begin with x=.
+    const isInChecklist = 'all(command[:2] == "x=" for _, command in self.peer.history)'
+    const mute = pythonAdapter(context, inAdapter("self.peer.on_pulse()", `${isInChecklist} and self.peer.on_pulse()`))
     const warned = await runWithProgram(mute, "simulate --faults nemesis --servers 2", exitCodes.success, "✔")
     expect(unwrap(warned)).toContain(notJudged)
 
-    const deaf = pythonAdapter(context, inRaft("self.backed in (None, sender) and ", "False and "))
+    const deaf = pythonAdapter(
+      context,
+      inAdapter("self.peer.submit(", 'call["command"][:2] == "x=" and self.peer.submit('),
+    )
     await runWithProgram(deaf, "simulate --until-failure --servers 2 --seeds 1", exitCodes.failure, /✘ .* \d+ requests/)
   })
 
-  for (const { behaviour, options, property, mentions = "", edits } of pythonBugs) {
+  for (const { behaviour, options = "", property, mentions = "", edits } of pythonBugs) {
     test(`finds a Raft that ${behaviour}, and the lab shows the same`, async (context) => {
       const program = pythonAdapter(context, ...edits)
-      const schedules = options.includes("--schedules") ? "" : "--schedules 1"
-
-      expect(await expectFinding(program, `search ${schedules} ${options}`, property)).toContain(mentions)
+      expect(await expectFinding(program, `search --schedules 1 ${options}`, property)).toContain(mentions)
     })
   }
 })
@@ -199,22 +193,22 @@ describe("the Go adapter", () => {
     await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")
   })
 
-  test("a hunt finds Figure 8, and explains it", async (context) => {
+  test("a hunt finds a bug that the checklist does not, and explains it", async (context) => {
     const trace = "npx workshop lab leader-completeness --program"
     await runWithProgram(
-      etcdAdapter(context, "old-term"),
-      "simulate --until-failure --seed 5 --seeds 1",
+      etcdAdapter(context, "any-log"),
+      "simulate --until-failure --seed 3 --seeds 1",
       exitCodes.failure,
       trace,
     )
   })
 
   test.for([
-    { bug: "old-term", seed: 41, trace: "lab leader-completeness" },
-    { bug: "any-log", seed: 2, trace: "lab leader-completeness" },
-    { bug: "unread-vote", seed: 2, trace: "lab a-vote-is-never-forgotten" },
-  ])("finds the bug $bug", async ({ bug, seed, trace }, context) => {
-    await runWithProgram(etcdAdapter(context, bug), `search --schedules 3 --seed ${seed}`, exitCodes.failure, trace)
+    { bug: "old-term", trace: "lab old-term" },
+    { bug: "any-log", trace: "lab leader-completeness" },
+    { bug: "unread-vote", trace: "lab vote-after-restart" },
+  ])("finds the bug $bug", async ({ bug, trace }, context) => {
+    await runWithProgram(etcdAdapter(context, bug), "search --schedules 3 --seed 2", exitCodes.failure, trace)
   })
 })
 
@@ -238,7 +232,7 @@ describe("the adapter is blamed, and the call named, if it", () => {
       /`propose` .*"heartbeat"/,
       inAdapter(
         'self.peer.on_pulse()\n        elif call["call"] == "propose":\n            self.peer.submit(call["command"])',
-        '[self.peer.submit(c) for c in vars(self).pop("held", [])]\n        elif call["call"] == "propose":\n            self.held = [call["command"]]',
+        'self.peer.on_pulse()\n            [self.peer.submit(c) for c in vars(self).pop("held", [])]\n        elif call["call"] == "propose":\n            self.held = [call["command"]]',
       ),
     ],
     ["sends to nobody", /"2"/, inAdapter('{"to": to,', '{"to": to[1] if to == "n2" else to,')],

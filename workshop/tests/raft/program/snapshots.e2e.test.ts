@@ -97,7 +97,8 @@ for (const { behaviour, seed, property, edits } of bugs) {
 }
 
 test("a search names each invariant that it saw broken, and puts a forgotten vote before Figure 13", async (context) => {
-  const savesNoVote = inRaft('store("promise", [epoch, backed])', 'store("promise", [epoch, None])')
+  // The checklist would find a vote that is never saved, but it takes no snapshots.
+  const savesNoVote = inRaft('"promise", [epoch, backed])', '"promise", [epoch, None if self.base else backed])')
   const program = pythonAdapter(context, ...withSnapshots, inCompacting(conflicts, "if False:"), savesNoVote)
   const search = "search --seed 17 --schedules 4"
 

@@ -159,14 +159,15 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
 })
 
 test("after a broken invariant, a search looks for a safety violation until its minute is over", async (context) => {
-  const forgets = inAdapter("self.peer.backed,", 'self.peer.backed if done["save"] else None,')
+  // With two servers, this cannot elect two leaders, and the checklist restarts none.
+  const forgets = inRaft('"promise", [epoch, backed])', '"promise", [epoch, None])')
 
   let now = 0
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
   onTestFinished(() => clock.mockRestore())
 
   const verdict = / actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*npx workshop search/
-  await runWithProgram(pythonAdapter(context, forgets), "search", exitCodes.failure, verdict)
+  await runWithProgram(pythonAdapter(context, forgets), "search --servers 2", exitCodes.failure, verdict)
 })
 
 describe("--keep-going", () => {
@@ -181,7 +182,9 @@ describe("--keep-going", () => {
     const list = / 1\. Committed commands .* 2\. .*AssertionError.* 3\. .*ZeroDivisionError/
     const out = await runWithProgram(program, "search --keep-going --schedules 1", exitCodes.failure, list)
 
-    expect(new Set(out.match(/workshop lab \S+/g)).size).toBe(3)
+    const [checklist = "", fuzzer = ""] = out.split("Finding 1")
+    expect(checklist).toContain("as above")
+    for (const part of [checklist, fuzzer]) expect(new Set(part.match(/workshop lab \S+/g)).size).toBe(3)
     await expectSameInLab({ program }, out)
   })
 
