@@ -54,6 +54,7 @@ export const programInvariants: Invariants = {
   invariants: [
     reportedInvariant(voteNeverForgotten),
     invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
+    invariant("The terms in a log never go down (section 5.3)", ({ before, after }) => fallingTerm(before, after)),
     invariant("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
       wrongEntriesAfterSnapshot(before, after),
     ),
@@ -167,6 +168,23 @@ function wrongEntriesAfterSnapshot(before: RaftNode, after: RaftNode): string | 
   const deletesRest = log.entries.length === index
   if (!conflicts && deletesRest && old.at(-1)?.term === currentTerm) {
     return `${intro}. It had that entry too, but it deletes the entries after it, which the leader may count on`
+  }
+  return null
+}
+
+/**
+ * Finds an entry that follows one from a later term, such as a removed entry that a restart has brought back. No leader
+ * ever had such a log. How a log fits its snapshot is left to `wrongEntriesAfterSnapshot`.
+ */
+function fallingTerm(before: RaftNode, after: RaftNode): string | null {
+  if (after.log === before.log || !isProgramNode(after)) return null
+
+  const { id, log, snapshotIndex } = after
+  const termAt = (index: number): number => log.entries[index - 1]?.term ?? 0
+  for (let index = snapshotIndex + 2; index <= log.entries.length; index++) {
+    const previous = termAt(index - 1)
+    const term = termAt(index)
+    if (term < previous) return `${id}'s entry ${index} is from term ${term}, but follows one from term ${previous}`
   }
   return null
 }

@@ -40,7 +40,7 @@ export function printVerdict({ problems: wrong, slow, notLive }: SimulationVerdi
     for (const detail of details) print(`  ${wrap(detail, 2)}`)
   }
 
-  if (slow !== null) printWarning(`${slow} ${notJudged}`)
+  if (slow !== null) printWarning(failure === undefined ? `${slow} ${notJudged}` : slow)
 }
 
 function formatStatistics(statistics: Statistics, hash: string): string {
@@ -54,7 +54,7 @@ function formatStatistics(statistics: Statistics, hash: string): string {
     ["leader found", elections.length === 0 ? "never" : `${count(elections.length, "time")}, after ${listed}`],
     ["unavailable", `${ms(unavailable)} without a leader`],
     ["commits", messagesPerCommit === null ? "0" : `${commits}, ${messagesPerCommit.toFixed(1)} messages per commit`],
-    ["clients", `${operations.answered} requests answered, ${operations.gaveUp} abandoned`],
+    ["clients", `${count(operations.answered, "request")} answered, ${operations.gaveUp} abandoned`],
     ["hash", hash],
   ]
   return facts.map(([name, what]) => dim(name.padEnd(labelWidth)) + wrap(what, labelWidth)).join("\n")

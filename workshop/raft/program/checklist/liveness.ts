@@ -138,7 +138,7 @@ export function expectCatchUp(cluster: ScriptedCluster, group: readonly ServerId
   return committed
 }
 
-/** Names the earliest thing that has not happened: a command is stored, committed by the leader, and then by the rest. */
+/** Names the first thing that has not happened: a command is stored, committed by the leader, and then by the rest. */
 function describeLag(cluster: ScriptedCluster, group: readonly ServerId[], command: string): string {
   const leader = leaderOf(cluster, group)
   if (leader === undefined) return "there is no leader"

@@ -9,7 +9,18 @@ import { milestones, type Milestone } from "../milestones.ts"
 import { expectApplied, expectCatchUp, expectCommit, expectLeader } from "./liveness.ts"
 import { fail, giveUp } from "./outcome.ts"
 import type { ScriptedCluster } from "./scripted-cluster.ts"
-import { appendAlone, begin, depose, elect, makeCandidate, replicate, restart, sendHeartbeats } from "./steering.ts"
+import {
+  appendAlone,
+  begin,
+  depose,
+  elect,
+  electDespiteRival,
+  ensureOwnEntry,
+  makeCandidate,
+  replicate,
+  restart,
+  sendHeartbeats,
+} from "./steering.ts"
 
 export interface Scenario {
   /** The name of its scene, if it fails. */
@@ -78,6 +89,27 @@ function electionTimers(cluster: ScriptedCluster, { occurred }: ScenarioContext)
   fail(
     `${leader} is healthy and no message is lost, so its heartbeats should keep ${follower} from starting an election.`,
     `${follower} did not reset its election timer during ${heartbeatsPerTimeout} heartbeats, and then timed out.`,
+  )
+}
+
+/**
+ * A server that resets its timer for every RequestVote can be kept from standing by a candidate that cannot win. The
+ * request here brings no newer term, because some Rafts, such as etcd's, restart the timer along with every term.
+ */
+function refusedVote(cluster: ScriptedCluster, { occurred }: ScenarioContext): void {
+  requireServers(cluster, 3)
+  const requests = electDespiteRival(cluster)
+  if (!occurred.has("reset")) giveUp("the adapter reports no `reset`")
+  if (cluster.node("n2").votedFor !== "n1") giveUp("the adapter reports no `vote` of n2 for n1")
+
+  cluster.timersReset.clear()
+  cluster.deliverLate(requests.filter(({ to }) => to === "n2"))
+  cluster.summary.push("n3's RequestVote reaches n2.")
+  if (!cluster.timersReset.has("n2") || cluster.node("n2").votedFor !== "n1") return
+
+  fail(
+    "n2 has voted for n1, so it should refuse n3 and let its election timer run (Figure 2).",
+    "n2 reset that timer, so a candidate that cannot win could keep it from ever standing.",
   )
 }
 
@@ -175,8 +207,7 @@ function figure8(cluster: ScriptedCluster): void {
 
   const old = appendAlone(cluster, "n1", 1)
   elect(cluster, "n3", cluster.all)
-  const hasNoOp = cluster.node("n3").log.entries.at(-1)?.term === cluster.node("n3").currentTerm
-  if (!hasNoOp) appendAlone(cluster, "n3", 1)
+  ensureOwnEntry(cluster, "n3")
 
   depose(cluster, "n1", voters)
   elect(cluster, "n1", cluster.all)
@@ -215,18 +246,13 @@ function voteAfterRestart(cluster: ScriptedCluster, context: ScenarioContext): v
   requireServers(cluster, 3)
   requireRestarts(context)
 
-  makeCandidate(cluster, "n3", cluster.except("n1"))
-  const requests = cluster.holdBack(({ from }) => from === "n3")
-  elect(cluster, "n1", cluster.except("n3"))
-  if (cluster.node("n1").currentTerm !== cluster.node("n3").currentTerm) giveUp("n1 and n3 stood in different terms")
-
-  cluster.loseMessages()
+  const requests = electDespiteRival(cluster)
   restart(cluster, cluster.except("n1", "n3"))
   cluster.deliverLate(requests)
   cluster.deliver(cluster.except("n1"))
 }
 
-/** Twice, only one of the two servers with the latest entries takes part after a restart: first n1, and then n3. */
+/** After each restart, one of the two servers with the latest entries is cut off, so the other must have saved them. */
 function logAfterRestart(cluster: ScriptedCluster, context: ScenarioContext): void {
   requireServers(cluster, 3)
   requireRestarts(context)
@@ -241,6 +267,25 @@ function logAfterRestart(cluster: ScriptedCluster, context: ScenarioContext): vo
   elect(cluster, "n3", cluster.except("n1"))
   const last = expectCommit(cluster, cluster.all)
   if (context.occurred.has("apply")) expectApplied(cluster, last)
+
+  restartAfterConflict(cluster, 1)
+  restartAfterConflict(cluster, 3)
+}
+
+/** One entry replaces this many in n1's log, so that it keeps its length or gets shorter. Then n1 restarts. */
+function restartAfterConflict(cluster: ScriptedCluster, conflicting: number): void {
+  restart(cluster, cluster.all)
+  elect(cluster, "n1", cluster.all)
+  expectCommit(cluster, cluster.all)
+  appendAlone(cluster, "n1", conflicting)
+
+  elect(cluster, "n2", cluster.except("n1"))
+  ensureOwnEntry(cluster, "n2")
+  sendHeartbeats(cluster, "n2", cluster.except("n3"), { atMost: 3 })
+
+  restart(cluster, cluster.all)
+  expectCommit(cluster, cluster.except("n2"))
+  expectCommit(cluster, cluster.all)
 }
 
 export const scenarios: readonly Scenario[] = [
@@ -257,6 +302,13 @@ export const scenarios: readonly Scenario[] = [
     milestone: milestones.election,
     servers: 3,
     run: electionTimers,
+  },
+  {
+    id: "refused-vote",
+    title: "Refusing a vote does not reset the election timer",
+    milestone: milestones.election,
+    servers: 3,
+    run: refusedVote,
   },
   {
     id: "late-votes",

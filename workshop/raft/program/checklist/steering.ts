@@ -69,6 +69,18 @@ export function elect(cluster: ScriptedCluster, server: ServerId, group: readonl
   cluster.summary.push(`${server} is elected in term ${cluster.node(server).currentTerm}${without(cluster, group)}.`)
 }
 
+/** Elects n1 in a term in which n3 stands too. Returns n3's requests for votes, which are held back. */
+export function electDespiteRival(cluster: ScriptedCluster): readonly Message[] {
+  makeCandidate(cluster, "n3", cluster.except("n1"))
+  const requests = cluster.holdBack(({ from }) => from === "n3")
+
+  elect(cluster, "n1", cluster.except("n3"))
+  if (cluster.node("n1").currentTerm !== cluster.node("n3").currentTerm) giveUp("n1 and n3 stood in different terms")
+
+  cluster.loseMessages()
+  return requests
+}
+
 /** Elects n1, and lets all servers hear from it. */
 export function begin(cluster: ScriptedCluster): void {
   elect(cluster, "n1", cluster.all)
@@ -94,6 +106,12 @@ export function appendAlone(cluster: ScriptedCluster, leader: ServerId, commands
   const last = appended.at(-1) ?? giveUp(`${leader} accepts no command without hearing from a majority`)
   cluster.summary.push(`${leader} appends ${count(appended.length, "command")}, up to ${last}.`)
   return last
+}
+
+/** Gives a new leader one entry from its own term, unless it has appended a no-op entry. */
+export function ensureOwnEntry(cluster: ScriptedCluster, leader: ServerId): void {
+  const { log, currentTerm } = cluster.node(leader)
+  if (log.entries.at(-1)?.term !== currentTerm) appendAlone(cluster, leader, 1)
 }
 
 /** Lets a leader talk to some followers until they have a command. Their last replies are still in flight. */

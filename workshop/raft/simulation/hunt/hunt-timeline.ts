@@ -42,13 +42,15 @@ export function formatHunt(run: HuntToShow, maxRows = Infinity): string {
 }
 
 /**
- * Returns the time around which a shortened table is centred. For a safety violation, it is the time of the violation.
- * If the cluster did not recover, it is the time of the last attack that never ends. Without a violation, it is the
- * time at which the run met the last of the ticket's preconditions that it reached.
+ * Returns the time around which a shortened table is centred, which is usually that of the violation. In a ticket, the
+ * student wrote the attack, and wants to see that. So if the cluster did not recover, it is the time of the last attack
+ * that never ends, and without a violation, the time at which the run met the last precondition that it reached.
  */
-function keyTimeOf({ violation, happenings, reached = [] }: HuntToShow): Millis {
-  if (!violation) return reached.at(-1)?.at.now ?? 0
-  if (!isAboutProgress(violation)) return violation.at
+function keyTimeOf({ violation, happenings, reached }: HuntToShow): Millis {
+  if (!violation) return reached?.at(-1)?.at.now ?? 0
+
+  const isTicket = reached !== undefined
+  if (!isTicket || !isAboutProgress(violation)) return violation.at
 
   const isPermanent = (attack: Attack): boolean => "for" in attack && attack.for > attackTime
   const lastPermanent = happenings.findLast(

@@ -62,6 +62,9 @@ export const correctDesigns: Readonly<Record<string, readonly Edit[]>> = {
     neverResets,
     onTimeout("if (this.hasHeard) return void (this.hasHeard = false)"),
   ],
+  "resets its timer with every new term": [
+    inRaft('if (this.#role.name === "leader") this.#host.reset', "this.#host.reset"),
+  ],
   "never lets n1 stand": [onTimeout('if (this.#id === "n1") return')],
   "steps down after a few heartbeats": [onHeartbeat(`if (${every(7)}) this.#role = { name: "follower" }`)],
   "drops most proposals": [onPropose(`if (!${every(7)}) return false`)],
@@ -100,6 +103,12 @@ export const followersNeverCommit = inRaft("this.#commitUpTo(Math.min(leaderComm
 export const mistakes: readonly Mistake[] = [
   mistake("never stands twice", 2, "failover", onTimeout('if (this.#role.name === "candidate") return')),
   mistake("never resets its timer", 2, "election-timers", neverResets),
+  mistake(
+    "resets its timer when it refuses a vote",
+    2,
+    "refused-vote",
+    inRaft("const isVoteFree", "this.#host.resetElectionTimer()\nconst isVoteFree"),
+  ),
   mistake("counts a vote from an old term", 2, "late-votes", acceptsStale("RequestVoteResponse")),
   mistake("wins with half of the votes", 2, "late-votes", inRaft("return servers >", "return servers >=")),
   mistake("ignores every proposal", 3, "commit-and-apply", onPropose("return false;")),
@@ -136,5 +145,21 @@ export const mistakes: readonly Mistake[] = [
     5,
     "log-after-restart",
     inRaft("(firstNew))\n      this.#save()", "(firstNew))"),
+  ),
+  mistake(
+    "saves a follower's log only if its length changes",
+    5,
+    "log-after-restart",
+    inRaft("const firstNew = ", "const { length } = this.#log\nconst firstNew = "),
+    inRaft("(firstNew))\n      this.#save()", "(firstNew))\nif (length !== this.#log.length) this.#save()"),
+  ),
+  mistake(
+    "never shortens the log on its disk",
+    5,
+    "log-after-restart",
+    inRaft(
+      "this.#host.save(this.#persistentState())",
+      "this.disk = [...this.#log, ...(this.disk ?? []).slice(this.#log.length)]\nthis.#host.save({ ...this.#persistentState(), log: this.disk })",
+    ),
   ),
 ]

@@ -45,7 +45,7 @@ const appliesWithIndex = (index: string): Edit =>
 const pythonBugs = [
   {
     behaviour: "votes twice",
-    property: "Election Safety",
+    property: "A vote is never forgotten",
     mentions: "Ballot",
     edits: [inRaft("self.backed in (None, sender) and ", "")],
   },
