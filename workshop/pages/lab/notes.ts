@@ -2,8 +2,7 @@
 import type { ServerId } from "../../../projects/03-planning/contract.ts"
 import { deliveredMessage, type ClusterState } from "../../raft/scenes/replay.ts"
 import type { RaftRequest } from "../../raft/scenes/replies.ts"
-import type { Note, Scene } from "../../raft/scenes/scene.ts"
-import { isProgramMessage } from "./trace/step.ts"
+import { isProgramMessage, type Note, type Scene } from "../../raft/scenes/scene.ts"
 import { replicationScenes } from "../../raft/scenes/scene-menu.ts"
 
 export type Question =

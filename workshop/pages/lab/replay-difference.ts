@@ -94,10 +94,13 @@ function factsOf(node: RaftNode, { text }: Note): Readonly<Record<string, unknow
 const stepMessageKey = (state: ClusterState | undefined): string =>
   state?.action && "message" in state.action ? messageKey(state.action.message) : ""
 
-/** A text by which messages are compared. It leaves out the fields that a Raft may add. */
+/**
+ * A text by which messages are compared. It leaves out the fields that a Raft may add. The messages of a Raft behind
+ * `--program` have only the first four.
+ */
 function messageKey(message: AnyMessage): string {
   const { type, from, to, term } = message
-  const entries = type === "AppendEntries" && { after: message.prevLogIndex, count: message.entries.length }
+  const entries = "entries" in message && { after: message.prevLogIndex, count: message.entries.length }
   const matchIndex = "matchIndex" in message && message.matchIndex
   return JSON.stringify([type, from, to, term, entries, isYes(message), matchIndex])
 }

@@ -17,6 +17,13 @@ import { maxInputBytes, readLimitedText, TooLarge } from "../../lib/limited-text
 /** All messages that can be shown. Project 11 adds a few to project 8's. */
 export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | Confirm | ConfirmResponse
 
+/**
+ * Whether a message comes from a Raft behind `--program`. Such a message has a name and a description instead of the
+ * usual fields.
+ */
+export const isProgramMessage = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
+  "body" in message
+
 /** Whether a message is a reply that grants or accepts its request. */
 export function isYes(answer: AnyMessage): boolean {
   if ("voteGranted" in answer) return answer.voteGranted

@@ -5,7 +5,7 @@
 import type { Entry, Index, Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import { isSame } from "../../lib/is-same.ts"
 import { entryAt, lastIndex } from "./replay.ts"
-import { isYes, type AnyMessage } from "./scene.ts"
+import { isProgramMessage, isYes, type AnyMessage } from "./scene.ts"
 
 export type RoleChange =
   | "started election"
@@ -47,7 +47,7 @@ export interface StepObservation {
 export interface ServerStep extends Omit<StepObservation, "event"> {
   /** The message that the server has received, if any. */
   readonly received: AnyMessage | null
-  /** Whether its reply to `received` says yes; `undefined` if it has not replied. */
+  /** Whether its reply to `received` says yes; `undefined` if it has not replied, or if that is unknown. */
   readonly accepts: boolean | undefined
   /** A restart does not count, although it makes every server a follower. */
   readonly roleChange: RoleChange | undefined
@@ -70,13 +70,21 @@ export function analyzeStep(observation: StepObservation): ServerStep {
     after,
     received,
     sent,
-    accepts: reply && isYes(reply),
+    accepts: reply && meaningOf(reply, observation),
     roleChange: roleChangeIn(observation),
     firstChanged,
     removed: entriesBetween(before, firstChanged, lastIndex(before.log)),
     added: entriesBetween(after, firstChanged, lastIndex(after.log)),
     committed: entriesBetween(after, before.commitIndex + 1, after.commitIndex),
   }
+}
+
+/** A reply from a Raft behind `--program` is opaque. Only a new vote shows in the server's state. */
+function meaningOf(reply: Message, { before, after }: StepObservation): boolean | undefined {
+  if (!isProgramMessage(reply)) return isYes(reply)
+
+  const isNewVote = after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm
+  return reply.type === "RequestVoteResponse" && isNewVote && after.votedFor === reply.to ? true : undefined
 }
 
 function roleChangeIn({ before, after, event, sent }: StepObservation): RoleChange | undefined {

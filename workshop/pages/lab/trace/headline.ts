@@ -5,7 +5,7 @@ import { choiceIn } from "../../../raft/program/program-node.ts"
 import { describeRead } from "../../../raft/scenes/reads.ts"
 import { serverOf, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { requestOf, type OutageAction } from "../../../raft/scenes/scene-action.ts"
-import { isYes, type AnyMessage } from "../../../raft/scenes/scene.ts"
+import { isProgramMessage, isYes, type AnyMessage } from "../../../raft/scenes/scene.ts"
 import { isOutage } from "../../../raft/scenes/outages.ts"
 import { formatEntries, messageName, nameCommand, serverStepAt } from "./step.ts"
 import type { ServerStep } from "../../../raft/scenes/server-step.ts"
@@ -118,11 +118,12 @@ function describeReceipt(message: AnyMessage, { before, after, accepts, sent }: 
     return `accepts ${from}'s ${isHeartbeat ? "heartbeat" : "message"}`
   }
 
-  const isRetry = type === "AppendEntriesResponse" && !isYes(message) && sent.some(({ to }) => to === from)
+  const isOpaque = isProgramMessage(message)
+  const isRetry = type === "AppendEntriesResponse" && !isOpaque && !isYes(message) && sent.some(({ to }) => to === from)
   if (isRetry) return `tries again after ${from}'s refusal`
   if (after.currentTerm !== before.currentTerm) return `moves to term ${after.currentTerm}`
 
-  if (type === "RequestVoteResponse") return `receives ${from}'s ${isYes(message) ? "vote" : "refusal"}`
+  if (type === "RequestVoteResponse" && !isOpaque) return `receives ${from}'s ${isYes(message) ? "vote" : "refusal"}`
   if (type === "AppendEntriesResponse") return `receives ${from}'s reply`
   return `receives ${from}'s ${messageName(message)}`
 }

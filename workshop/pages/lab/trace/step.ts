@@ -3,7 +3,7 @@ import type { Entry, Json } from "../../../../projects/03-planning/contract.ts"
 import { isSame } from "../../../lib/is-same.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { deliveredMessage, type ClusterState } from "../../../raft/scenes/replay.ts"
-import type { AnyMessage } from "../../../raft/scenes/scene.ts"
+import { isProgramMessage, type AnyMessage } from "../../../raft/scenes/scene.ts"
 import { truncate } from "../../shared/board/draw-row.ts"
 import { analyzeStep, type ServerStep } from "../../../raft/scenes/server-step.ts"
 
@@ -57,13 +57,6 @@ export function formatEntries(entries: readonly Entry[]): string {
   const areDistinct = new Set(names).size === names.length
   return areDistinct && names.length <= maxNamedEntries ? formatList(names) : `${entries.length} entries`
 }
-
-/**
- * Whether a message comes from a Raft behind `--program`. Such a message has a name and a description instead of the
- * usual fields.
- */
-export const isProgramMessage = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
-  "body" in message
 
 export const messageName = (message: AnyMessage): string => (isProgramMessage(message) ? message.name : message.type)
 

@@ -26,6 +26,7 @@ import { isInstalled } from "../../helpers/fixtures.ts"
 import { studentFile } from "../../helpers/student-work.ts"
 import { replaced } from "../../helpers/text.ts"
 import { weeklyIf } from "../../helpers/weekly.ts"
+import { answerWith, followersNeverCommit } from "../../raft/program/designs.ts"
 
 const clone = new Clone()
 const election = "projects/07-leader-election/index.ts"
@@ -347,3 +348,11 @@ browserTest(
     expect(await page.locator("main").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
   },
 )
+
+browserTest("a scenario in which a Raft gets stuck opens at what should have happened", async () => {
+  const program = answerWith(followersNeverCommit)
+  await clone.workshop("search", "--milestone", "3", "--program", program)
+
+  const page = await open(await startLab("commit-and-apply", "--program", program, "--milestone", "3"))
+  await waitForText(page, /should store and commit x=1/)
+})

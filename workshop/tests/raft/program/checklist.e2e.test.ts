@@ -1,8 +1,11 @@
 /** Tests that the checklist is fair and sharp, and that a milestone's exit code says whether it is reached. */
 import { expect, onTestFinished, test } from "vitest"
+import { explainStep } from "../../../pages/lab/trace/explanation.ts"
 import { scenarios } from "../../../raft/program/checklist/scenarios.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"
+import { parseActions } from "../../../raft/scenes/notation.ts"
+import { statesFromRecords } from "../../../raft/scenes/replay.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { exitCodes, expectUsageError } from "../../helpers/run-here.ts"
 import { unwrap } from "../../helpers/text.ts"
@@ -37,6 +40,20 @@ test.for(mistakes)("a Raft that $behaviour fails, and the lab shows it", async (
   const shown = (last?.broken ?? last?.brokenInvariant)?.what ?? note?.text ?? expect.fail(out)
   expect(unwrap(out)).toContain(shown.split(". ")[0])
   expect(shown).toMatchSnapshot()
+})
+
+test("the lab says no more about an opaque reply than the server's state shows", async () => {
+  const opened = openProgram({ program: answerWith() })
+  onTestFinished(() => opened?.close())
+
+  // n1 is elected and replicates its no-op entry. See `raft/scenes/notation.ts`.
+  const actions = parseActions("t1 V12 V13 v21 v31 A12 a21 h1 A12")
+  const { initial, stepRecords } = (await loadProgram(opened)).replay({ servers: 3, actions })
+  const states = statesFromRecords(initial, stepRecords, actions)
+  const headlines = actions.map((_, i) => explainStep(states, i + 1).headline).join("\n")
+
+  expect(headlines).toContain("n2 votes for n1")
+  expect(headlines).not.toMatch(/refus/)
 })
 
 test("every scenario is needed for some mistake", () => {

@@ -3,7 +3,7 @@ import type { Message, RaftNode } from "../../../../../projects/03-planning/cont
 import { isProgramNode } from "../../../../raft/program/program-node.ts"
 import { waitingReads } from "../../../../raft/scenes/reads.ts"
 import { lastIndex, type ClusterState } from "../../../../raft/scenes/replay.ts"
-import { isYes } from "../../../../raft/scenes/scene.ts"
+import { isProgramMessage, isYes } from "../../../../raft/scenes/scene.ts"
 import { indexStrip } from "../../../shared/board/board.tsx"
 import { fieldsWidth } from "../../../shared/board/draw-fields.ts"
 import { columnsFor, type Columns } from "../../../shared/board/draw-row.ts"
@@ -13,7 +13,6 @@ import { describeTally, rowOf, type Row, type ShownField } from "../../../shared
 import { trafficHeight } from "../../../shared/board/traffic.ts"
 import { serversIn } from "../../test-replay.ts"
 import { explainStep, fieldsOf } from "../../trace/explanation.ts"
-import { isProgramMessage } from "../../trace/step.ts"
 import type { LabView } from "../lab-state.ts"
 import type { Size } from "../use-size.ts"
 
