@@ -1,4 +1,4 @@
-/** Where the capstone's files are. In the capstone, a student writes a Raft of their own design. It is not a project. */
+/** The files of the capstone, in which a student writes a Raft of their own design. It is not a project. */
 
 export const capstone = {
   page: "docs/test-your-raft/design-your-own.md",

@@ -1,5 +1,5 @@
 /**
- * An adapter with no Raft in it yet. Copy it to projects/my-raft/, and connect your Raft in the three places marked TODO.
+ * An adapter with no Raft in it yet. Copy it to projects/my-raft/, and connect your Raft at the three TODO comments.
  * docs/test-your-raft/design-your-own.md gets you started, and protocol.md beside it describes every field.
  */
 import { createInterface } from "node:readline"

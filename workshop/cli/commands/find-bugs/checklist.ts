@@ -1,4 +1,4 @@
-/** Runs and prints the checklist of scenarios with which `search` and `simulate` begin for a Raft behind `--program`. */
+/** Runs and prints the checklist with which `search` and `simulate` begin for a Raft behind `--program`. */
 import type { Schedule } from "../../../../projects/08-testing/contract.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, icon, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
