@@ -63,7 +63,8 @@ function formatHeading(text: string, failure: Failure, colour: Colour): readonly
   return linesOf(text, columns() - 2).map((line, i) => `${i === 0 ? statusIcon : " "} ${colour(line)}`)
 }
 
-function labelled(label: string, text: string, colour: Colour = String): readonly string[] {
+/** The lines of one field of a failure, such as `expected`. */
+export function labelled(label: string, text: string, colour: Colour = String): readonly string[] {
   const shownLabel = label === "fine print" ? "" : label // it continues the rules
   const firstPrefix = `  ${dim(shownLabel.padEnd(labelWidth - 2))}`
   const indent = " ".repeat(labelWidth)

@@ -11,7 +11,7 @@ import type { ServerFailure } from "./protocol.ts"
 
 export const voteNeverForgotten = "A vote is never forgotten (section 5.2)"
 export const committedOnMajority = "A committed entry is on a majority (section 5.3)"
-export const electedByMajority = "A leader has the votes of a majority (section 5.2)"
+const electedByMajority = "A leader has the votes of a majority (section 5.2)"
 export const appliedInOrder = "Committed commands are applied in order, each once (Figure 2)"
 export const snapshotsAreCommitted = "A snapshot stands for the committed entries (section 7)"
 export const stateMachineNeverGoesBack = "A state machine never goes back (section 7)"
@@ -69,6 +69,15 @@ export const programInvariants: Invariants = {
 }
 
 /**
+ * Lists the servers of which something may be true, which includes every stale one.
+ * @returns `null` if they are a majority
+ */
+function minorityThat(nodes: readonly RaftNode[], holds: (node: RaftNode) => boolean): string | null {
+  const servers = nodes.filter((node) => holds(node) || (isProgramNode(node) && node.isStale))
+  return 2 * servers.length > nodes.length ? null : servers.map(({ id }) => id).join(", ")
+}
+
+/**
  * Finds a leader that cannot have won. An adapter does not report which votes a candidate has counted, but a server
  * that has voted in a term has at least reached that term.
  */
@@ -76,11 +85,9 @@ function earlyLeader({ before, after, nodes }: Transition): string | null {
   const { id, role, currentTerm } = after
   if (role !== "leader" || (before.role === "leader" && before.currentTerm === currentTerm)) return null
 
-  const mayHaveVoted = (node: RaftNode): boolean =>
-    node.currentTerm >= currentTerm || (isProgramNode(node) && node.isStale)
-  const voters = nodes.filter(mayHaveVoted).map((node) => node.id)
-  if (2 * voters.length > nodes.length) return null
-  return `${id} leads term ${currentTerm}, but that term has been reached only by ${voters.join(", ")}`
+  const voters = minorityThat(nodes, (node) => node.currentTerm >= currentTerm)
+  if (voters === null) return null
+  return `${id} leads term ${currentTerm}, but that term has been reached only by ${voters}`
 }
 
 /**
@@ -92,11 +99,9 @@ function earlyCommit({ before, after, nodes }: Transition): string | null {
   if (role !== "leader" || commitIndex <= before.commitIndex) return null
 
   const term = log.entries[commitIndex - 1]?.term
-  const mayHold = (node: RaftNode): boolean =>
-    node.log.entries[commitIndex - 1]?.term === term || (isProgramNode(node) && node.isStale)
-  const holders = nodes.filter(mayHold).map((node) => node.id)
-  if (2 * holders.length > nodes.length) return null
-  return `${id} considers entry ${commitIndex} committed, but it is only on ${holders.join(", ")}`
+  const holders = minorityThat(nodes, (node) => node.log.entries[commitIndex - 1]?.term === term)
+  if (holders === null) return null
+  return `${id} considers entry ${commitIndex} committed, but it is only on ${holders}`
 }
 
 /**

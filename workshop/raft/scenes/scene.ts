@@ -24,6 +24,8 @@ export type AnyMessage = Message | InstallSnapshot | InstallSnapshotResponse | C
 export const isProgramMessage = <M extends AnyMessage>(message: M): message is M & { name: string; text: string } =>
   "body" in message
 
+export const messageName = (message: AnyMessage): string => (isProgramMessage(message) ? message.name : message.type)
+
 /** Whether a message is a reply that grants or accepts its request. */
 export function isYes(answer: AnyMessage): boolean {
   if ("voteGranted" in answer) return answer.voteGranted

@@ -5,7 +5,7 @@ import * as z from "zod"
 import { editorGuide } from "../../pages/book/pages.ts"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
 import { adaptedRecord, readSkeletons, recordPath } from "../../course/skeletons.ts"
-import { referenceFolders, stages, type Stage } from "../../course/stages.ts"
+import { raftStages, referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { sectionsFor } from "../../lib/text/template.ts"
@@ -144,24 +144,25 @@ export function referencePaths(stage: Stage): readonly string[] {
   return review === undefined ? code : [...code, review]
 }
 
-/** The files in `solutions/` of a kit in which these projects are released. */
-export function releasedFiles(released: readonly Stage[]): Files {
-  const files: Files = new Map(released.flatMap((stage) => [...withLinksForKit(referencePaths(stage))]))
+/** The files that a kit gets in `solutions/` when these projects are released. */
+export function releasedFiles(added: readonly Stage[], releasedBefore: readonly Stage[] = []): Files {
+  const files: Files = new Map(added.flatMap((stage) => [...withLinksForKit(referencePaths(stage))]))
 
   // The capstone's answer is all of Raft, so it would give away any of these projects.
-  const raftProjects = stages.filter(({ kind }) => kind === "raft")
-  if (!raftProjects.every((stage) => released.includes(stage))) return files
+  const withheld = raftStages.filter((stage) => !releasedBefore.includes(stage))
+  const completesRaft = withheld.length > 0 && withheld.every((stage) => added.includes(stage))
+  if (!completesRaft) return files
 
   const answer = [...filesIn(capstone.solution), capstone.review]
-  return new Map([...files, ...withLinksForKit(answer, raftProjects.flatMap(referencePaths))])
+  return new Map([...files, ...withLinksForKit(answer, raftStages.flatMap(referencePaths))])
 }
 
 /**
  * Reads files that are released together. A review keeps only its links to those, and to what every kit has.
- * @param releasedBefore  other files that the kit is sure to have by then
+ * @param alsoInKit  other files that the kit is sure to have by then
  */
-function withLinksForKit(paths: readonly string[], releasedBefore: readonly string[] = []): Files {
-  const inKit = [...Object.keys(readSkeletons()), ...copiedPaths(), ...releasedBefore, ...paths]
+function withLinksForKit(paths: readonly string[], alsoInKit: readonly string[] = []): Files {
+  const inKit = [...Object.keys(readSkeletons()), ...copiedPaths(), ...alsoInKit, ...paths]
   const files: Files = readFiles(paths)
 
   const reviews = paths.filter((path) => path.startsWith(`${reviewsFolder}/`))

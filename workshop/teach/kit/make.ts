@@ -131,9 +131,7 @@ export function releaseSolutions(out: string, kit: Kit, projects: readonly Stage
   requireReleasesCommitted(out, alreadyReleased)
 
   const added = projects.filter((stage) => !alreadyReleased.includes(stage))
-  const releasedBefore = stagesOf(kit.released)
-  const files = releasedFiles([...releasedBefore, ...added])
-  for (const path of releasedFiles(releasedBefore).keys()) files.delete(path)
+  const files = releasedFiles(added, stagesOf(kit.released))
 
   const inFolders = added.flatMap(referenceFolders).flatMap((path) => filesIn(path, out))
   const taken = [...inFolders, ...files.keys()].find((path) => existsSync(join(out, path)))

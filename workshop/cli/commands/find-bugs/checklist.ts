@@ -3,12 +3,14 @@ import type { Schedule } from "../../../../projects/08-testing/contract.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, icon, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
 import type { TestingWithInvariants } from "../../../raft/invariants/with-invariants.ts"
+import { isFailure } from "../../../raft/program/checklist/outcome.ts"
 import { runScenario, type ScenarioResult } from "../../../raft/program/checklist/run-scenario.ts"
 import { scenarios, type Scenario } from "../../../raft/program/checklist/scenarios.ts"
 import { saveSchedule } from "../../../raft/scenes/saved-scenes.ts"
 import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { kindOf } from "../../../raft/under-test/findings.ts"
 import type { ToolChoice } from "../../../raft/under-test/with-raft.ts"
+import { labelled } from "../../report/failure.ts"
 import { printFound } from "./verdict.ts"
 
 interface ChecklistOptions extends Omit<ToolChoice, "servers"> {
@@ -36,12 +38,13 @@ export function runChecklist(chosen: ChosenRaft, testing: TestingWithInvariants,
     const result = runScenario(scenario, setup)
     chosen.confirmResult()
 
-    const hasFailed = printResult(scenario, result, printing)
-    if (hasFailed && !keepGoing) return false
-    passes &&= !hasFailed
+    printResult(scenario, result, printing)
+    if (!isFailure(result.outcome)) continue
+    if (!keepGoing) return false
+    passes = false
   }
 
-  if (due.length > 0) print("")
+  print("")
   return passes
 }
 
@@ -53,8 +56,7 @@ interface Printing {
   readonly shownKinds: Set<string>
 }
 
-/** @returns whether the scenario has failed */
-function printResult({ id, title }: Scenario, result: ScenarioResult, printing: Printing): boolean {
+function printResult({ id, title }: Scenario, result: ScenarioResult, printing: Printing): void {
   const { outcome, schedule, summary } = result
   const { chosen, testing, shownKinds } = printing
   const options = { ...printing.options, servers: schedule.servers }
@@ -62,41 +64,38 @@ function printResult({ id, title }: Scenario, result: ScenarioResult, printing: 
   switch (outcome.kind) {
     case "passed":
       print(`${icon.pass} ${title}`)
-      return false
+      return
 
     case "not reached":
       print(`${icon.todo} ${title}\n  ${dim(wrap(`Not reached: ${outcome.why}.`, 2))}`)
-      return false
+      return
 
     case "unsafe":
       if (shownKinds.has(kindOf(outcome.violation))) {
         print(`${icon.fail} ${title}\n  ${dim(wrap(`${outcome.violation.property}: violated as above.`, 2))}`)
-        return true
+        return
       }
 
       shownKinds.add(kindOf(outcome.violation))
       print(`${icon.fail} ${bold(title)}\n`)
       printFound(chosen, testing, { schedule, violation: outcome.violation }, options, { name: id })
-      return true
+      return
 
     case "not live": {
       const { expected, got } = outcome
       print(`${icon.fail} ${bold(title)}\n`)
-      if (summary.length > 0) print(formatField("scenario", summary.join("\n")))
-      print(`${formatField("expected", expected)}\n${formatField("got", got)}\n`)
+      if (summary.length > 0) labelled("scenario", summary.join("\n")).forEach(print)
+      labelled("expected", expected).forEach(print)
+      labelled("got", got).forEach(print)
+      print("")
       print(wrapForTerminal(formatLastActions(printing, schedule)))
 
       const note = `${expected} When this run was recorded, that did not happen. ${got}`
       saveSchedule(testing, chosen.raft, schedule, options, { name: id, title, note }).forEach(print)
-      return true
+      return
     }
   }
 }
-
-const labelWidth = 12
-
-const formatField = (label: string, text: string): string =>
-  dim(`  ${label}`.padEnd(labelWidth)) + wrap(text, labelWidth)
 
 const shownActions = 6
 

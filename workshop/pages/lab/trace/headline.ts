@@ -5,9 +5,9 @@ import { choiceIn } from "../../../raft/program/program-node.ts"
 import { describeRead } from "../../../raft/scenes/reads.ts"
 import { serverOf, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { requestOf, type OutageAction } from "../../../raft/scenes/scene-action.ts"
-import { isProgramMessage, isYes, type AnyMessage } from "../../../raft/scenes/scene.ts"
+import { isProgramMessage, isYes, messageName, type AnyMessage } from "../../../raft/scenes/scene.ts"
 import { isOutage } from "../../../raft/scenes/outages.ts"
-import { formatEntries, messageName, nameCommand, serverStepAt } from "./step.ts"
+import { formatEntries, nameCommand, serverStepAt } from "./step.ts"
 import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 export function describeStep(states: readonly ClusterState[], at: number): string {

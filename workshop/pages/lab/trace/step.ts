@@ -3,7 +3,6 @@ import type { Entry, Json } from "../../../../projects/03-planning/contract.ts"
 import { isSame } from "../../../lib/is-same.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { deliveredMessage, type ClusterState } from "../../../raft/scenes/replay.ts"
-import { isProgramMessage, type AnyMessage } from "../../../raft/scenes/scene.ts"
 import { truncate } from "../../shared/board/draw-row.ts"
 import { analyzeStep, type ServerStep } from "../../../raft/scenes/server-step.ts"
 
@@ -57,8 +56,6 @@ export function formatEntries(entries: readonly Entry[]): string {
   const areDistinct = new Set(names).size === names.length
   return areDistinct && names.length <= maxNamedEntries ? formatList(names) : `${entries.length} entries`
 }
-
-export const messageName = (message: AnyMessage): string => (isProgramMessage(message) ? message.name : message.type)
 
 /** The step that has sent the message which step `at` delivers or loses. It is `null` if a test has invented that. */
 export function sendingStepOf(states: readonly ClusterState[], at: number): number | null {

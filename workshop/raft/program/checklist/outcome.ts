@@ -11,6 +11,8 @@ export type Outcome =
   /** Something that every Raft must do has not happened. `expected` and `got` are sentences. */
   | { readonly kind: "not live"; readonly expected: string; readonly got: string }
 
+export const isFailure = ({ kind }: Outcome): boolean => kind === "unsafe" || kind === "not live"
+
 /** Ends a scenario before its last line. */
 export class ScenarioEnded extends Error {
   readonly outcome: Outcome

@@ -47,6 +47,10 @@ function requireRestarts({ assumptions }: ScenarioContext): void {
   if (!assumptions.restarts) giveUp("it needs restarts (--no-restarts)")
 }
 
+function requireField(field: "reset" | "apply", { occurred }: ScenarioContext): void {
+  if (!occurred.has(field)) giveUp(`the adapter reports no \`${field}\``)
+}
+
 function failover(cluster: ScriptedCluster): void {
   const first = expectLeader(cluster, cluster.all)
   requireServers(cluster, 3)
@@ -64,14 +68,14 @@ function failover(cluster: ScriptedCluster): void {
 /** An election timeout is only a few heartbeats long, so a timer that this many have not reset would have fired. */
 const heartbeatsPerTimeout = 20
 
-function electionTimers(cluster: ScriptedCluster, { occurred }: ScenarioContext): void {
+function electionTimers(cluster: ScriptedCluster, context: ScenarioContext): void {
   requireServers(cluster, 2)
   const leader = expectLeader(cluster, cluster.all)
   const { currentTerm } = cluster.node(leader)
 
   // The first messages of a term may carry entries. Only those of an idle leader count.
   sendHeartbeats(cluster, leader, cluster.all, { atMost: 3 })
-  if (!occurred.has("reset")) giveUp("the adapter reports no `reset`")
+  requireField("reset", context)
 
   cluster.timersReset.clear()
   const running = () => cluster.except(leader).filter((id) => !cluster.timersReset.has(id))
@@ -96,10 +100,10 @@ function electionTimers(cluster: ScriptedCluster, { occurred }: ScenarioContext)
  * A server that resets its timer for every RequestVote can be kept from standing by a candidate that cannot win. The
  * request here brings no newer term, because some Rafts, such as etcd's, restart the timer along with every term.
  */
-function refusedVote(cluster: ScriptedCluster, { occurred }: ScenarioContext): void {
+function refusedVote(cluster: ScriptedCluster, context: ScenarioContext): void {
   requireServers(cluster, 3)
   const requests = electDespiteRival(cluster)
-  if (!occurred.has("reset")) giveUp("the adapter reports no `reset`")
+  requireField("reset", context)
   if (cluster.node("n2").votedFor !== "n1") giveUp("the adapter reports no `vote` of n2 for n1")
 
   cluster.timersReset.clear()
@@ -136,12 +140,12 @@ function lateVotes(cluster: ScriptedCluster, { assumptions }: ScenarioContext): 
   cluster.deliverLate(cluster.held())
 }
 
-function commitAndApply(cluster: ScriptedCluster, { occurred }: ScenarioContext): void {
+function commitAndApply(cluster: ScriptedCluster, context: ScenarioContext): void {
   expectLeader(cluster, cluster.all)
   expectCommit(cluster, cluster.all)
   const last = expectCommit(cluster, cluster.all, 3)
 
-  if (!occurred.has("apply")) giveUp("the adapter reports no `apply`")
+  requireField("apply", context)
   expectApplied(cluster, last)
 }
 

@@ -17,6 +17,7 @@ import {
 } from "../table.ts"
 import type { TicketRun } from "./judge-ticket.ts"
 import { lastIndex, lastTerm } from "../../scenes/replay.ts"
+import { messageName } from "../../scenes/scene.ts"
 import { analyzeStep, type ServerStep } from "../../scenes/server-step.ts"
 
 export const huntLegend = `${legend} A line with ! is an attack.`
@@ -165,7 +166,7 @@ function describeServerAttack({ kind, server, for: duration }: Extract<Attack, {
 }
 
 function describeMessageAttack(attack: Extract<Attack, { message: Message }>): string {
-  const description = `${attack.kind} ${nameOf(attack.message)}`
+  const description = `${attack.kind} ${messageName(attack.message)}`
   if (attack.kind === "delay") return `${description} by ${formatMillis(attack.by)}`
   if (attack.kind === "duplicate") return `${description} after ${formatMillis(attack.after)}`
   return description
@@ -175,6 +176,3 @@ function formatMillis(time: Millis): string {
   const decimals = time < 10 ? 1 : 0
   return `${Number(time.toFixed(decimals))} ms`
 }
-
-/** A Raft behind `--program` has its own names for its messages. */
-const nameOf = (message: Message): string => ("name" in message ? String(message.name) : message.type)

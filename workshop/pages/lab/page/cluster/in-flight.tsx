@@ -2,9 +2,9 @@
 import type { Message } from "../../../../../projects/03-planning/contract.ts"
 import { isPossible } from "../../../../raft/program/program-node.ts"
 import { toMessageAction, type MessageAction } from "../../../../raft/scenes/scene-action.ts"
+import { messageName } from "../../../../raft/scenes/scene.ts"
 import { closePanel, Panel } from "../../../shared/page/panel.tsx"
 import { deliverableMessages } from "../../free-play/scheduler.ts"
-import { messageName } from "../../trace/step.ts"
 import type { LabProps } from "../lab-session.ts"
 import { toShown } from "./rows.ts"
 
