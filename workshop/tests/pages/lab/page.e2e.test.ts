@@ -2,7 +2,7 @@
  * Tests the lab in a browser. Starting `workshop lab` takes seconds, so the tests that need no student's code visit the
  * built site. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/notation.ts`.
  */
-import { readFileSync } from "node:fs"
+import { readFileSync, renameSync } from "node:fs"
 import { join } from "node:path"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
@@ -30,6 +30,7 @@ import { answerWith, followersNeverCommit } from "../../raft/program/designs.ts"
 
 const clone = new Clone()
 const election = "projects/07-leader-election/index.ts"
+const replication = "projects/05-log-replication/index.ts"
 const commitment = "projects/06-consensus/commitment.ts"
 let site: Files
 let browser: Browser
@@ -64,13 +65,22 @@ function writeRaft(bug?: string): void {
   if (bug !== undefined) clone.plant(bug)
 }
 
+/**
+ * Saves one file in a single step. The lab polls for changes, so it could take anything more for two saves, and the
+ * second would cancel a search that has begun in between.
+ */
+function save(path: string, text: string): void {
+  clone.write("unsaved", text)
+  renameSync(join(clone.path, "unsaved"), join(clone.path, path))
+}
+
 /** Gives the student a correct project 5 that sends entries only with its heartbeats. */
 function writeLazyReplication(): void {
   const code = readFileSync(
     join(root, "tests/05-log-replication/verification/alternatives/on-heartbeats-only/index.ts"),
     "utf8",
   )
-  clone.write("projects/05-log-replication/index.ts", code.replaceAll("../../../../projects/", "../"))
+  save(replication, code.replaceAll("../../../../projects/", "../"))
 }
 
 /**
@@ -109,6 +119,7 @@ browserTest(
     const scene = { version: 2, title: "Leader Completeness", servers: 3, raft: "mine", actions }
     clone.write("scene.json", JSON.stringify(scene))
     writeRaft("commit-old-term")
+    clone.plant("count-refusals") // these steps do not show this bug
 
     const page = await open(await startLab("scene.json"))
     await verdict(page, /step 18.*project 6, rule 9.*n3.*x=1.*step 21.*Leader Completeness/)
@@ -120,11 +131,11 @@ browserTest(
     await branchInThePast(page)
     await becomeSafeWithoutFix(page)
 
-    clone.write(commitment, `${clone.read(commitment)}\nconst const`)
+    save(commitment, `${clone.read(commitment)}\nconst const`)
     await page.locator("#problem", { hasText: /06-consensus.commitment.ts:\d+: / }).waitFor()
 
-    // This fixes the bug, and makes another one, which these steps do not show.
-    writeRaft("count-refusals")
+    // This fixes the first bug. Only a search finds the other.
+    save(commitment, clone.read("solutions/06-consensus/commitment.ts"))
     await card(page, "good", /step 18.*n3.*project 6, rule 9/)
 
     await press(page, "Search again")
@@ -164,10 +175,11 @@ async function branchInThePast(page: Page): Promise<void> {
 
 /** A run that has become safe for another reason is not called a fix. */
 async function becomeSafeWithoutFix(page: Page): Promise<void> {
+  const original = clone.read(replication)
   writeLazyReplication()
   await card(page, "doubtful", "step 18")
 
-  clone.solve("05-log-replication")
+  save(replication, original)
   await card(page, "bad", "step 18")
   await page.selectOption("#raft", "reference")
   await card(page, "good", /21 .*reference/)
