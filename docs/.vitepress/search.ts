@@ -1,26 +1,39 @@
 /**
- * The settings of the book's search. VitePress sends the functions in this file to the browser as text, so they cannot
- * use anything outside themselves.
+ * The settings of the book's search, which takes questions as well as keywords. VitePress sends the functions of
+ * `miniSearch` to the browser as text, so they cannot use anything outside themselves.
  */
 import type { DefaultTheme } from "vitepress"
 
+/** The pages that give solutions away: the hints, the reviews, our answers for the plan, and the instructor's slides. */
+const notSearched = /HINTS\.md$|^solutions\/.*\/|^docs\/teach\/days\/slides\//
+
 /**
- * The factor for the score of a page's sections. Nearly everybody who searches is a student, so lessons come first.
+ * The factor for the score of a page's sections. Some pages mention everything and explain little to a student.
  * @param address  the address of a section, such as `docs/learn/introduction.html#terms`
  */
 function weightOfPage(address: string): number {
-  const forMaintainers = /(^|\/)(CHANGELOG|CONTRIBUTING|SECURITY|AGENTS)\.html|(^|\/)docs\/(adr|contributing)\//
-  const forInstructors = /(^|\/)docs\/teach\//
-  const lessons = /(^|\/)(projects|docs\/learn)\//
+  const history = /CHANGELOG|upgrading|docs\/adr\//
+  const lists = /CATALOGUE|docs\/reference\/paper|docs\/teach\/days\//
+  const forContributors = /CONTRIBUTING|docs\/contributing\//
 
-  if (forMaintainers.test(address)) return 0.05
-  if (forInstructors.test(address)) return 0.25
-  return lessons.test(address) ? 1 : 0.7
+  if (history.test(address)) return 0.1
+  return lists.test(address) || forContributors.test(address) ? 0.3 : 1
 }
 
 /** "Figure 8" is one word. As two, it would match every page of project 8 that mentions any figure. */
 function splitIntoWords(text: string): string[] {
   return text.replace(/\b(figure)\s+(\d)/gi, "$1$2").split(/[\n\r\p{Z}\p{P}]+/u)
+}
+
+/** Drops the words that any question has. A section ranks by how many of the others it has, and need not have all. */
+function keepKeyword(word: string): string | null {
+  const common = ` a about an and any are as at be been between but by can cannot could d did difference do does doesn
+    don for from had happen happens has have how i if in is isn it its just ll m me mean means much my need needed not
+    of on or s should so t than that the their then there this to use ve was we were what when where which who why will
+    with won work works would you your `.replace(/\s+/g, " ")
+
+  const keyword = word.toLowerCase()
+  return common.includes(` ${keyword} `) ? null : keyword
 }
 
 /** The share of a word's letters that may be mistyped. A short word gets none, or "seed" would find "send". */
@@ -29,10 +42,15 @@ function toleranceFor(word: string): number {
 }
 
 export const searchOptions: DefaultTheme.LocalSearchOptions = {
+  detailedView: true,
+  _render: async (source, env, markdown) => {
+    if (notSearched.test(env.relativePath)) return ""
+
+    const html = await markdown.renderAsync(source, env)
+    return env.frontmatter?.["search"] === false ? "" : html
+  },
   miniSearch: {
-    options: { tokenize: splitIntoWords },
-    // A result must have every word. Otherwise a lesson with one of them would hide a page with little weight that has
-    // them all.
-    searchOptions: { combineWith: "AND", fuzzy: toleranceFor, boostDocument: weightOfPage },
+    options: { tokenize: splitIntoWords, processTerm: keepKeyword },
+    searchOptions: { fuzzy: toleranceFor, boostDocument: weightOfPage },
   },
 }

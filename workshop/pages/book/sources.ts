@@ -5,9 +5,9 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { join, posix } from "node:path"
 import { isWrittenByStudents, readSkeletons } from "../../course/skeletons.ts"
-import { reviewsFolder } from "../../course/reviews.ts"
-import { filesIn, type Files } from "../../lib/files.ts"
+import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
+import { listedPages } from "./contents.ts"
 import { parseDocument } from "./markdown.ts"
 import { sourcePage, targetOf } from "./pages.ts"
 import { formatFilePage, formatFolderPage, formatImagePage } from "./source-pages.ts"
@@ -21,16 +21,9 @@ const publicPath = /^(docs|projects|workshop|tests|solutions)(\/|$)|^([\w-]+\.md
 const documentPath = /^((docs|projects|solutions)\/.*|[^/]+)\.md$/
 const imagePath = /\.(svg|png|jpe?g|gif)$/
 
-/**
- * The pages at which the search for linked files starts, besides the projects' own pages. The README alone is not
- * enough, since a student may have replaced it with a page that has no links.
- */
-const startPages = ["README.md", "CHANGELOG.md", "docs/README.md", "docs/learn/README.md", "docs/reference/README.md"]
-
-/** Returns the course's pages, whatever their links lead to, and their images. */
+/** Returns the front page and those in the table of contents, whatever their links lead to, and their images. */
 export function bookSources(base = root): Files {
   const skeletons = readSkeletons()
-  const projectPages = Object.keys(skeletons).filter((path) => path.endsWith(".md"))
 
   /**
    * Reads a file for the book. For a project's code and for documents that students write, it returns the original
@@ -43,11 +36,8 @@ export function bookSources(base = root): Files {
     return readFileSync(join(base, path), "utf8")
   }
 
-  // A kit's pages were written before its reviews were released, so they do not link to them.
-  const reviews = filesIn(reviewsFolder, base)
-
   const sources: Files = new Map()
-  const linked = new Set([...startPages, ...projectPages, ...reviews])
+  const linked = new Set(["README.md", "docs/README.md", ...listedPages])
 
   function addImage(path: string): void {
     if (imagePath.test(path) && isPublic(path, base)) sources.set(path, readFileSync(join(base, path)))

@@ -27,6 +27,9 @@ export interface SealedParts {
   readonly references: boolean
 }
 
+/** The page that leads to all the others. */
+const overviewPage = "docs/README.md"
+
 /**
  * Files copied into a kit unchanged. Other documents are for instructors: for example, `docs/teach` contains answers,
  * and the decision records mention planted bugs.
@@ -43,6 +46,7 @@ const copied = [
   "eslint.types.config.js",
   "package-lock.json",
   "tsconfig.json",
+  overviewPage,
   "docs/.vitepress/",
   "docs/learn/",
   "docs/test-your-raft/",
@@ -79,11 +83,16 @@ export function plainFiles(sealed: SealedParts): Files {
   const files: Files = new Map(Object.entries(readSkeletons()))
   for (const path of copiedPaths()) files.set(path, read(path))
 
-  if (!sealed.suites) {
-    for (const [path, text] of files) files.set(path, withoutSuites(path, String(text)))
-    files.set(recordPath, adaptedRecord(withoutSuites)) // `reset` restores the lessons from it
-    files.delete(".vscode/launch.json") // it only debugs the suites
+  const inKit = [...files.keys(), "README.md"]
+  function adapt(path: string, text: string): string {
+    const forSuites = sealed.suites ? text : withoutSuites(path, text)
+    if (path === overviewPage) return withoutDeadLines(path, forSuites, inKit)
+    return path.endsWith(".md") ? withoutDeadLinks(path, forSuites, inKit) : forSuites
   }
+
+  for (const [path, text] of files) files.set(path, adapt(path, String(text)))
+  files.set(recordPath, adaptedRecord(adapt)) // `reset` restores the lessons from it
+  if (!sealed.suites) files.delete(".vscode/launch.json") // it only debugs the suites
 
   files.set(routeFile.path, routeFile.shipped)
   // Git must not change line endings in sealed files.
@@ -92,12 +101,6 @@ export function plainFiles(sealed: SealedParts): Files {
 
   const facts = ["kit", sealed.suites ? "suites" : "no suites", sealed.references ? "solutions" : "no solutions"]
   for (const path of templated) files.set(path, renderTemplate(path, facts))
-  files.set("docs/README.md", renderTemplate("docs.md", facts))
-
-  const inKit = [...files.keys()]
-  for (const [path, text] of files) {
-    if (path.startsWith("docs/") && path.endsWith(".md")) files.set(path, withoutDeadLinks(path, String(text), inKit))
-  }
 
   return files
 }
@@ -119,8 +122,17 @@ function withoutDeadLinks(path: string, text: string, inKit: readonly string[]):
 
     const targetPath = posix.join(posix.dirname(path), link.target).replace(/\/$/, "")
     const isInKit = inKit.some((file) => file === targetPath || file.startsWith(`${targetPath}/`))
-    return isInKit ? link.source : link.label
+    if (isInKit) return link.source
+
+    const isReview = targetPath.startsWith(`${reviewsFolder}/`)
+    return isReview ? `${link.label} (in \`${reviewsFolder}\`, once your instructor has released it)` : link.label
   })
+}
+
+/** Removes the lines that have such a link, from a page whose lines do nothing but lead to other pages. */
+function withoutDeadLines(path: string, text: string, inKit: readonly string[]): string {
+  const kept = text.split("\n").filter((line) => withoutDeadLinks(path, line, inKit) === line)
+  return `${kept.join("\n").trimEnd()}\n`
 }
 
 /** The folders of `workshop/` that students get. A new folder stays out of kits until it is listed here. */
