@@ -4,7 +4,7 @@
  */
 import type { DefaultTheme } from "vitepress"
 
-/** The pages that give solutions away: the hints, the reviews, our answers for the plan, and the instructor's slides. */
+/** The pages that give solutions away: hints, reviews, our answers for the plan, and the instructor's slides. */
 const notSearched = /HINTS\.md$|^solutions\/.*\/|^docs\/teach\/days\/slides\//
 
 /**

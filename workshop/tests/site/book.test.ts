@@ -121,11 +121,11 @@ browserTest.for([phone, laptop])(
   "at $width pixels, a picture plays by keyboard without moving the text, and leads to the lab and back",
   async (viewport) => {
     const page = await visit(introduction, { viewport })
-    expect(await page.locator("#picture-2 button").count(), "what would give the answer away").toBe(0)
+    expect(await page.locator("#picture-3 button").count(), "what would give the answer away").toBe(0)
     await page.locator("summary").first().click()
 
     // With reduced motion, an answer shows its end at once.
-    const picture = page.locator("#answer-2")
+    const picture = page.locator("#answer-3")
     await picture.locator(".counter", { hasNotText: "1 of" }).waitFor()
     expect(await picture.locator(".counter").innerText()).toBe("4 of 4")
 
@@ -142,7 +142,7 @@ browserTest.for([phone, laptop])(
       await picture.getByRole("img", { name: caption }).waitFor()
       expect(await picture.boundingBox()).toEqual(place)
     }
-    expect(await page.evaluate("document.querySelector('#answer-2').getAnimations({ subtree: true }).length")).toBe(0)
+    expect(await page.evaluate("document.querySelector('#answer-3').getAnimations({ subtree: true }).length")).toBe(0)
     expect(await picture.textContent(), "what the page has not explained yet").not.toMatch(/term|commit|AppendEntries/)
 
     await picture.getByRole("button", { name: "Start again" }).click()
@@ -151,11 +151,11 @@ browserTest.for([phone, laptop])(
 
     await page.getByRole("link", { name: "Back to the text" }).click()
     await picture.waitFor()
-    await expect.poll(() => page.evaluate(outOfSightScript("#answer-2")), { timeout: hangTimeoutMs }).toEqual([])
+    await expect.poll(() => page.evaluate(outOfSightScript("#answer-3")), { timeout: hangTimeoutMs }).toEqual([])
 
     // Paper gets the still pictures.
     await page.emulateMedia({ media: "print" })
-    expect(await page.locator("#picture-1 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n1 has x=1/)
+    expect(await page.locator("#picture-2 :is(svg, button):visible").getAttribute("aria-label")).toMatch(/^n1 has x=1/)
   },
 )
 
@@ -163,14 +163,14 @@ browserTest.for([phone, laptop])(
 browserTest("a visit to the lab keeps a picture's step, and an open answer", async () => {
   const page = await visit(introduction, { viewport: laptop })
   await page.locator("summary").first().click()
-  await page.locator("#answer-2").getByText("4 of 4").waitFor()
-  await page.locator("#answer-2 .backward").click()
-  await page.locator("#picture-1 .forward").click()
+  await page.locator("#answer-3").getByText("4 of 4").waitFor()
+  await page.locator("#answer-3 .backward").click()
+  await page.locator("#picture-2 .forward").click()
 
-  await page.locator("#picture-1 a").click()
+  await page.locator("#picture-2 a").click()
   await page.getByRole("link", { name: "Back to the text" }).click()
-  await page.locator("#picture-1").getByText("2 of 3").waitFor()
-  await page.locator("#answer-2").getByText("3 of 4").waitFor()
+  await page.locator("#picture-2").getByText("2 of 3").waitFor()
+  await page.locator("#answer-3").getByText("3 of 4").waitFor()
 })
 
 browserTest(
@@ -267,19 +267,19 @@ browserTest("in project 4's lesson, the code fits its column, and a folded index
   expect(await page.locator("#rule-11").innerText()).toMatch(/^Only a conflict.*rule 11$/s)
 })
 
-browserTest("the front page has its game, and a search that puts pages for students first", async () => {
+browserTest("the front page has its game, and a search that takes questions and keeps the answers back", async () => {
   const page = await visit("", { viewport: laptop })
   await page.frameLocator("iframe").locator("#controls .next").waitFor()
   await page.getByRole("button", { name: "Search" }).click()
 
-  const firstResults = async (query: string): Promise<string> => {
+  const firstResults = async (query: string, count = 5): Promise<string> => {
     const results = page.locator("a.result")
     await page.locator("#localsearch-input").fill("")
     await results.first().waitFor({ state: "detached" })
 
     await page.locator("#localsearch-input").fill(query)
     await results.first().waitFor()
-    const links = (await results.all()).slice(0, 5)
+    const links = (await results.all()).slice(0, count)
     return (await Promise.all(links.map((link) => link.getAttribute("href")))).join(" ")
   }
 
@@ -289,6 +289,11 @@ browserTest("the front page has its game, and a search that puts pages for stude
   const forFigure = await firstResults("figure 8")
   expect(forFigure).toContain("projects/06-consensus")
   expect(forFigure).not.toMatch(/CHANGELOG|adr|contributing/i)
+
+  expect(await firstResults("why can't a leader commit entries from previous terms", 1)).toContain("projects/06")
+  await page.locator("a.result .excerpt", { hasText: "current term" }).first().waitFor()
+
+  expect(await firstResults("hints and review of project 4", Infinity)).not.toMatch(/HINTS|reviews/)
 })
 
 browserTest("the editor runs its own copy of a project, and says that it leaves the clone's files alone", async () => {

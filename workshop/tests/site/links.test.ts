@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vi
 import { filesIn } from "../../lib/files.ts"
 import { withhold } from "../editor/editor-page.ts"
 import { hostSite, siteFolder as site } from "../editor/hosted-site.ts"
-import { hasBrowser, browserTest, laptop, launchBrowser, phone } from "../helpers/browser.ts"
+import { hasBrowser, browserTest, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs } from "../helpers/clone.ts"
 
 if (!existsSync(site)) throw new Error("the site has not been built: run npm run docs")
@@ -206,17 +206,10 @@ browserTest("the front page plays level 1 on a laptop and on a phone, and a win 
   const page = await follow(introduction.locator("a.title"))
   const game = page.frameLocator("iframe[loading=lazy]")
 
-  // The game's button must be visible without scrolling.
-  const buttonHeight = 44
-  const buttonBottom = async () => {
-    const box = await game.locator("#controls .next").boundingBox()
-    return box ? box.y + buttonHeight : Infinity
-  }
-
-  for (const viewport of [laptop, phone]) {
-    await page.setViewportSize(viewport)
-    await expect.poll(buttonBottom, { timeout: hangTimeoutMs }).toBeLessThan(viewport.height)
-  }
+  // On a laptop, the game and its caption are beside the opening. On a phone, they fit on the screen below it.
+  await expect.poll(() => page.evaluate(outOfSightScript(".hero figure")), { timeout: hangTimeoutMs }).toEqual([])
+  await page.setViewportSize(phone)
+  expect((await page.locator(".hero figure").boundingBox())?.height).toBeLessThan(phone.height)
 
   for (const selector of ["#controls .next", ".suggested", "#controls .next"]) await game.locator(selector).click()
   await game.locator(".missing").waitFor()

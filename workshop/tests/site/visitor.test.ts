@@ -20,13 +20,15 @@ async function visit(visitor: BrowserContext, path: string): Promise<Page> {
   return page
 }
 
-browserTest("on every screen, the front page begins with a course and the editor", async () => {
+browserTest("on every screen, the front page begins with the course, three ways in and the editor", async () => {
   const page = await visit(await newVisitor({ viewport: smallPhone }), "")
 
   for (const viewport of [smallPhone, phone, laptop]) {
     await page.setViewportSize(viewport)
 
-    expect(await page.locator("#lead").innerText()).toMatch(/course.* Raft.*introduction/)
+    expect(await page.locator("#lead").innerText()).toMatch(
+      /^Build Raft.*consensus.*course.*projects.*five-day.*class/s,
+    )
     expect(await page.locator(".editor-link a:visible").getAttribute("href")).toMatch(/editor\/$/)
     await expect
       .poll(() => page.evaluate(outOfSightScript("#lead, .editor-link")), { timeout: hangTimeoutMs })

@@ -35,7 +35,15 @@ test.for(stagesOfTheDays)("the days that the overview shows for project $n lead 
 
   const review = reviewOf(stage) ?? expect.fail("the project has no review")
   expect(pages.at(-1)).toContain(review)
-  expect(read("docs/learn/evenings.md")).toContain(review)
+})
+
+test.for([0, 1, 2, 3, 4])("day %i shows its scenes, and does not send the reader to a terminal for them", (day) => {
+  const path = `docs/learn/days/day-${day}.md`
+  const { pictures, fences } = parseDocument(path, read(path))
+  const commands = fences.flatMap(({ lines }) => lines.map(({ text }) => text))
+
+  expect(pictures).not.toEqual([])
+  expect(commands.filter((command) => /workshop lab [a-z]/.test(command))).toEqual([])
 })
 
 test.for(stagesOfTheDays)("the review of project $n quotes only code that verify runs", (stage) => {

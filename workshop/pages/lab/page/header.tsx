@@ -107,8 +107,9 @@ function groupOf({ isFull, isSafe }: ChangedRaft): string {
 }
 
 function RaftPicker({ session }: HeaderProps) {
-  const { changed, raft: startedWith } = session.data
-  const { raft, replay } = session.state
+  const { raft: startedWith } = session.data
+  const { raft, replay, areBugsListed } = session.state
+  const changed = session.data.changed.filter(({ id }) => areBugsListed || id === raft || id === startedWith)
 
   // The built site has no student's code, and runs the reference in its place.
   const [reference] = referenceAndStudentNames.find(([_reference, theirs]) => theirs === raft) ?? []
@@ -148,7 +149,7 @@ function RaftPicker({ session }: HeaderProps) {
 }
 
 function More({ session }: HeaderProps) {
-  const { isNetworkBad, isPredicting, scene } = session.state
+  const { isNetworkBad, isPredicting, areBugsListed, scene } = session.state
   const run = async (work: (session: LabSession) => Promise<void> | void): Promise<void> => {
     closePanel()
     try {
@@ -166,6 +167,11 @@ function More({ session }: HeaderProps) {
       <Switch name="Ask me first" isOn={isPredicting} onChange={(isOn) => session.set({ isPredicting: isOn })}>
         Predict each reply before you see it.
       </Switch>
+      {session.data.changed.length > 0 && (
+        <Switch name="List planted bugs" isOn={areBugsListed} onChange={(isOn) => session.set({ areBugsListed: isOn })}>
+          Add them to the list of Rafts. They give the experiments away.
+        </Switch>
+      )}
       <button class="item" onClick={() => void run(share)}>
         Share a link <small>It contains the whole run.</small>
       </button>

@@ -58,7 +58,7 @@ export class LabSession {
     this.data = data
     this.#onChange = onChange
 
-    const settings = { speed: 1, isNetworkBad: false, isPredicting: false, notice: null }
+    const settings = { speed: 1, isNetworkBad: false, isPredicting: false, areBugsListed: false, notice: null }
     this.#state = { ...beforeAnyRun, ...settings, scene: data.scene, raft: data.raft }
   }
 

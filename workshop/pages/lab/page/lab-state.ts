@@ -51,6 +51,8 @@ export interface LabState {
   readonly speed: number
   readonly isNetworkBad: boolean
   readonly isPredicting: boolean
+  /** Whether the list of Rafts offers the planted bugs, whose descriptions give the experiments away. */
+  readonly areBugsListed: boolean
   /** The reader's prediction of the reply in step `at`. */
   readonly guess: { readonly at: number; readonly accepts: boolean } | null
   /** How many schedules "Search again" has tried in vain on this code. */

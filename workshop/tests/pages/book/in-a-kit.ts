@@ -54,7 +54,7 @@ export async function expectBookToWork(student: Repository): Promise<void> {
   student.write("projects/04-the-log/notes.md", "More notes")
   const lab = await start("lab")
   const page = await fetch(`${await lab.waitFor(/(http:\S+\/)lab\//)}docs/learn/introduction.html`)
-  expect(await page.text()).toContain('id="picture-2"')
+  expect(await page.text()).toContain('id="picture-3"')
   await lab.end()
 
   const second = await start("book")
@@ -82,7 +82,7 @@ async function browse(address: string): Promise<void> {
   await page.locator("#localsearch-input").fill("leader")
   await page.locator("a.result[href*=introduction]").first().click()
 
-  await page.locator("#picture-2 a").click()
+  await page.locator("#picture-3 a").click()
   await page.locator("#verdict", { hasText: /n3.* n1.*\?/ }).waitFor()
   expect(await page.locator("#site-links a").allTextContents()).not.toContain("Editor")
 

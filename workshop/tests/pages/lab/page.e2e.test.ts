@@ -213,6 +213,10 @@ browserTest("a student's Raft commits without a click, fails over after one, and
 
   const sitePage = await openOnSite(new URL(page.url()).hash)
   await sitePage.getByRole("img", { name: "n1, stopped" }).waitFor()
+  expect(await sitePage.locator("#raft").textContent()).not.toContain("Bug")
+  await press(sitePage, "More")
+  await sitePage.getByLabel("List planted bugs").check()
+  await sitePage.keyboard.press("Escape")
   await sitePage.selectOption("#raft", "candidate-no-own-vote")
   await card(sitePage, "bad", /step 1 .*project 7, rule 5/)
 
