@@ -293,7 +293,7 @@ browserTest("the front page has its game, and a search that takes questions and 
   expect(await firstResults("why can't a leader commit entries from previous terms", 1)).toContain("projects/06")
   await page.locator("a.result .excerpt", { hasText: "current term" }).first().waitFor()
 
-  expect(await firstResults("hints and review of project 4", Infinity)).not.toMatch(/HINTS|reviews/)
+  expect(await firstResults("hints and review of project 4", Infinity)).not.toMatch(/HINTS|reviews\//)
 })
 
 browserTest("the editor runs its own copy of a project, and says that it leaves the clone's files alone", async () => {

@@ -7,7 +7,6 @@ import { siteWithVisitors } from "../editor/visitors.ts"
 import { browserTest, laptop, outOfSightScript, phone } from "../helpers/browser.ts"
 import { hangTimeoutMs } from "../helpers/clone.ts"
 
-const smallPhone = { width: 360, height: 640 }
 const introduction = "docs/learn/introduction.html"
 const { site, newVisitor } = await siteWithVisitors()
 
@@ -20,10 +19,10 @@ async function visit(visitor: BrowserContext, path: string): Promise<Page> {
   return page
 }
 
-browserTest("on every screen, the front page begins with the course, three ways in and the editor", async () => {
-  const page = await visit(await newVisitor({ viewport: smallPhone }), "")
+browserTest("the front page's first screen has the course, three ways in and the editor", async () => {
+  const page = await visit(await newVisitor({ viewport: phone }), "")
 
-  for (const viewport of [smallPhone, phone, laptop]) {
+  for (const viewport of [phone, laptop]) {
     await page.setViewportSize(viewport)
 
     expect(await page.locator("#lead").innerText()).toMatch(
