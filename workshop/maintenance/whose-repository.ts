@@ -1,8 +1,7 @@
 /** Tells GitHub's workflows whether a student works in this repository: see `.github/workflows/whose.yml`. */
-import { chosenRoute } from "../course/routes.ts"
 import { isWrittenByStudents, findUnrecorded } from "../course/skeletons.ts"
 import { root } from "../lib/root.ts"
 
 const { corrections, work } = findUnrecorded(root)
-const isStudents = chosenRoute() !== undefined || [...corrections, ...work].some(isWrittenByStudents)
+const isStudents = [...corrections, ...work].some(isWrittenByStudents)
 process.stdout.write(`isCourse=${String(!isStudents)}\n`)

@@ -1,23 +1,13 @@
 /** Formats what `workshop test` says when a project is done. */
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { bold, cyan, green } from "../../lib/text/style.ts"
-import { isDone, isStarted, stageAfter, wasDone } from "../../test-runner/progress/progress.ts"
-import { savedResult } from "../../test-runner/progress/saved-results.ts"
-import { projectsLeftOut, stagesOnRoute } from "../../course/routes.ts"
-import {
-  formatProjects,
-  planningStage,
-  consensusStage,
-  electionStage,
-  systemStage,
-  type Stage,
-} from "../../course/stages.ts"
+import { isStarted, stageAfter, wasDone } from "../../test-runner/progress/progress.ts"
+import { planningStage, electionStage, raftStages, systemStage, type Stage } from "../../course/stages.ts"
 import { formatCourseEnd } from "./course-end.ts"
 import { hasReference } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
 import { exerciseTestedBy } from "../../course/exercises.ts"
 import { formatOwnServerOffer, isOwnServerDue } from "./own-server.ts"
-import { importedStages } from "../../course/imported-stages.ts"
 import { capstone } from "../../course/capstone.ts"
 import { reviewOf } from "../../course/reviews.ts"
 
@@ -40,11 +30,10 @@ const achievements: ReadonlyMap<Stage, string> = new Map([
   [systemStage, builtDatabase],
 ])
 
-/** Raft's last project is 7 on one route and 6 on the other. It completes Raft only if the others have passed too. */
+/** Project 7 completes Raft only if the other parts have passed too, since a student may have skipped them. */
 function achievementFor(stage: Stage): string | undefined {
-  const mayBeLast = stage === electionStage || stage === consensusStage
-  const otherParts = stagesOnRoute().filter((other) => other.kind === "raft" && other !== stage)
-  return mayBeLast && otherParts.every(wasDone) ? builtRaft : achievements.get(stage)
+  const otherParts = raftStages.filter((other) => other !== stage)
+  return stage === electionStage && otherParts.every(wasDone) ? builtRaft : achievements.get(stage)
 }
 
 /** @param optional  the next optional test that does not pass yet, if any */
@@ -64,7 +53,7 @@ export function formatCompletion(stage: Stage, optional: TestOutcome | undefined
   }
 
   const optionalParts = optional && !exerciseTestedBy(optional) ? describeOptional(stage, optional) : ""
-  return [text.trimEnd(), ...formatReview(stage)].join("\n") + optionalParts + describeRerun(stage)
+  return [text.trimEnd(), ...formatReview(stage)].join("\n") + optionalParts
 }
 
 /** The line that names a project's guided review, if the student has that file. */
@@ -80,27 +69,4 @@ function describeOptional(stage: Stage, test: TestOutcome): string {
   const usesReference = test.failure?.kind === "not-written" && hasReference(stage)
   const note = usesReference ? " Until you write them, the reference solution is used." : ""
   return `\nTo go further, try ${test.id} and the other optional parts in ${page}.${note}`
-}
-
-/**
- * Suggests testing a finished project again if it ran on the reference solutions, and the student has now replaced all
- * of that code.
- */
-function describeRerun(done: Stage): string {
-  const route = stagesOnRoute()
-  const dependent = route
-    .slice(0, route.indexOf(done))
-    .findLast((project) => isDone(project) && importedStages(project).includes(done))
-  if (!dependent) return ""
-
-  const result = savedResult(dependent)
-  if (result?.on !== "mine" || !result.referenceProjects.includes(done.n)) return ""
-
-  const referenceProjects = importedStages(dependent).filter(
-    (project) => result.referenceProjects.includes(project.n) && !projectsLeftOut().includes(project),
-  )
-  if (!referenceProjects.includes(done) || !referenceProjects.every(isDone)) return ""
-
-  const command = cyan(`npx workshop test ${dependent.n}`)
-  return `\nProject ${dependent.n} now uses your ${formatProjects(referenceProjects)}. Try them together: ${command}`
 }

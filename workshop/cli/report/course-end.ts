@@ -1,5 +1,5 @@
 /** What the overview and a finished suite say when there is no project left to do. */
-import { skippedProjects } from "../../course/routes.ts"
+import { skippedProjects } from "../../course/skipped-projects.ts"
 import { formatProjects } from "../../course/stages.ts"
 import { cyan, green } from "../../lib/text/style.ts"
 

@@ -1,21 +1,14 @@
 /** What the overview and a finished suite say about project 7's optional exercise, a server of one's own. */
 import { ownServer, pagePathOf } from "../../course/exercises.ts"
 import { isInAnotherLanguage } from "../../course/project-files.ts"
-import { stagesOnRoute } from "../../course/routes.ts"
 import type { Stage } from "../../course/stages.ts"
 import { bold, cyan, wrap } from "../../lib/text/style.ts"
 import { isDone, isExerciseDone, isStarted } from "../../test-runner/progress/progress.ts"
 
-const firstProjectAfterRaft = 8
-
-/**
- * Whether to offer the server before the student begins `next`. That is right after project 7, and on "Raft first" once
- * more when all of Raft is their own.
- */
+/** Whether to offer the server before the student begins `next`. That is right after project 7. */
 export function isOwnServerDue(next: Stage): boolean {
   const { stage } = ownServer
-  const route = stagesOnRoute()
-  const isRightTime = next === route[route.indexOf(stage) + 1] || next.n === firstProjectAfterRaft
+  const isRightTime = next.n === stage.n + 1
   if (!isRightTime || isStarted(next) || isInAnotherLanguage(stage)) return false
 
   return isDone(stage) && !isExerciseDone(ownServer)

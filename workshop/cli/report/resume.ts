@@ -2,10 +2,9 @@
 import { basename } from "#host/files"
 import { ownServer } from "../../course/exercises.ts"
 import { workingFolderOf } from "../../course/project-files.ts"
-import { stagesOnRoute } from "../../course/routes.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
-import type { Stage } from "../../course/stages.ts"
+import { stages, type Stage } from "../../course/stages.ts"
 import { formatLocation } from "../../lib/location.ts"
 import { bold, clip, count, cyan, dim, formatList, wrap } from "../../lib/text/style.ts"
 import { stageAfter } from "../../test-runner/progress/progress.ts"
@@ -46,8 +45,7 @@ export function formatHowToResume(stage: Stage, point: StoppingPoint): string {
 
 /** Without suites, no project is ever known to be done, so the student decides when to go on. */
 function formatNextWithoutSuites(stage: Stage): readonly string[] {
-  const route = stagesOnRoute()
-  const next = route[route.indexOf(stage) + 1]
+  const next = stages.find(({ n }) => n === stage.n + 1)
 
   const goOn = "Next: go on with the lesson."
   return next ? [goOn, `      When you have finished it: ${cyan(`npx workshop start ${next.n}`)}`] : [goOn]

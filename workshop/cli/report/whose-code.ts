@@ -3,7 +3,6 @@
  * `test-runner/progress/project-fallbacks.ts` decides that.
  */
 import { isExerciseFile } from "../../course/exercises.ts"
-import { projectsLeftOut } from "../../course/routes.ts"
 import { hasReference, kit } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
 import { type Stage, formatProjects, raftStages } from "../../course/stages.ts"
@@ -11,7 +10,7 @@ import { cyan, dim, formatList, formatWarning, wrap } from "../../lib/text/style
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import { optionalPartsOf } from "../../test-runner/compile/optional-parts.ts"
 import { canBuildOn, isStarted, wasDone } from "../../test-runner/progress/progress.ts"
-import { laterProjects, projectsInUse } from "../../test-runner/progress/project-fallbacks.ts"
+import { projectsInUse } from "../../test-runner/progress/project-fallbacks.ts"
 import { describeBegun, toReplace } from "../../test-runner/compile/fallbacks.ts"
 import { StudentFiles, type StudentExport } from "../../test-runner/compile/student-files.ts"
 import { isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
@@ -30,12 +29,7 @@ export async function describeWhoseCode(source: CodeSource, stage: Stage): Promi
     describeGapsInProgram(stage),
     describeUnfinished(stage),
   ].flat()
-  const notes = [
-    describeNotBegun(stage),
-    describeLater(stage),
-    describeNotYetPassing(replaced),
-    await describeParts(stage, files),
-  ].flat()
+  const notes = [describeNotBegun(stage), describeNotYetPassing(replaced), await describeParts(stage, files)].flat()
 
   return [...warnings.map(formatWarning), ...notes.map((text) => dim(wrap(text, 0)))]
 }
@@ -114,21 +108,11 @@ function describeUnfinished(stage: Stage): readonly string[] {
 
 /** A student may begin at a later project, so an earlier one that they have not begun is no cause for a warning. */
 function describeNotBegun(stage: Stage): readonly string[] {
-  const later = laterProjects(stage)
-  const notBegun = projectsFromReference(stage).filter((project) => hasReference(project) && !later.includes(project))
+  const notBegun = projectsFromReference(stage).filter(hasReference)
   if (notBegun.length === 0) return []
 
   return [`This project builds on the reference solution to ${formatProjects(notBegun)}.`]
 }
-
-function describeLater(stage: Stage): readonly string[] {
-  const isWorthMentioning = (project: Stage): boolean => isStarted(project) || !projectsLeftOut().includes(project)
-  const referenceProjects = laterProjects(stage).filter(hasReference).filter(isWorthMentioning)
-  return referenceProjects.length === 0 ? [] : [describeReferenceInUse(referenceProjects)]
-}
-
-export const describeReferenceInUse = (referenceProjects: readonly Stage[]): string =>
-  `This project uses the reference solution to ${formatProjects(referenceProjects)} until ${referenceProjects.length === 1 ? "yours is" : "yours are"} done.`
 
 /** A phrase that says what happens if the student does not write an optional part. */
 export const describeFallback = (stage: Stage): string =>

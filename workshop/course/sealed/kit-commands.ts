@@ -1,19 +1,6 @@
 /** Says which commands a kit cannot run, so that no page, help or message advises one of them. */
-import {
-  consensusStage,
-  kvServerStage,
-  planningStage,
-  replicationStage,
-  simulationStage,
-  stages,
-  stagesOfWholeRaft,
-  testingStage,
-  type Stage,
-} from "../stages.ts"
+import { kvServerStage, simulationStage, stages, stagesOfWholeRaft, testingStage, type Stage } from "../stages.ts"
 import { hasReference, kit } from "./kit-info.ts"
-
-/** On the route "Raft first", project 7 cannot run without the reference solutions of these projects. */
-export const referencesForRaftFirst: readonly Stage[] = [planningStage, replicationStage, consensusStage]
 
 /**
  * Whether a command needs a suite, or the planted bugs that belong to the suites.
@@ -28,7 +15,6 @@ export function needsSuites(commandLine: string): boolean {
 /** The reference solutions that a command may need, however much the student has written. */
 function referencesFor(commandLine: string): readonly Stage[] {
   if (commandLine.startsWith("npx workshop cli")) return [kvServerStage]
-  if (commandLine.includes("--route raft-first")) return referencesForRaftFirst
   if (/--(subject|on) reference/.test(commandLine)) return stages
 
   // The reference fuzzer and simulator are sealed with the suites. A kit without them builds both from the solutions.

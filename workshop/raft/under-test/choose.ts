@@ -7,7 +7,7 @@ import type { Raft, RaftUnderTest } from "../../../projects/08-testing/contract.
 import { isStarted, wasDone } from "../../test-runner/progress/progress.ts"
 import { type CodeSource, referenceSource } from "../../test-runner/compile/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
-import { skippedProjects } from "../../course/routes.ts"
+import { skippedProjects } from "../../course/skipped-projects.ts"
 import { formatProjects, electionStage, stagesOfWholeRaft, type Stage } from "../../course/stages.ts"
 import { isAvailable } from "../../course/sealed/kit-commands.ts"
 import { UsageError } from "../../lib/usage-error.ts"

@@ -11,7 +11,6 @@ import { formatJson } from "../../lib/text/style.ts"
 import { sectionsFor } from "../../lib/text/template.ts"
 import { capstone } from "../../course/capstone.ts"
 import { reviewOf, reviewsFolder } from "../../course/reviews.ts"
-import { routeFile } from "../../course/routes.ts"
 import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
 import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
@@ -94,7 +93,6 @@ export function plainFiles(sealed: SealedParts): Files {
   files.set(recordPath, adaptedRecord(adapt)) // `reset` restores the lessons from it
   if (!sealed.suites) files.delete(".vscode/launch.json") // it only debugs the suites
 
-  files.set(routeFile.path, routeFile.shipped)
   // Git must not change line endings in sealed files.
   files.set(".gitattributes", `${read(".gitattributes").trimEnd()}\nsealed/** binary linguist-generated\n`)
   files.set("package.json", packageFor(read("package.json"), sealed))

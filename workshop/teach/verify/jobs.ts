@@ -4,7 +4,6 @@ import { referenceSource, type CodeSource } from "../../test-runner/compile/code
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { loadMutants, codeSourceOf } from "../../test-runner/bundle/load-mutants.ts"
-import { routes, type Route } from "../../course/routes.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
@@ -30,7 +29,7 @@ export interface BugJob {
 /** One run of one suite. `isEarlier` marks variants of the projects that this one builds on: see `earlier.ts`. */
 export type Job = { readonly stage: Stage } & (
   | { readonly kind: "reference" | "skeleton" }
-  | ({ readonly kind: "required"; readonly route: Route } & RequiredWork)
+  | ({ readonly kind: "required" } & RequiredWork)
   | ({ readonly kind: "step" } & LessonStepStart)
   | ({ readonly kind: "first step" } & FirstStep)
   | BugJob
@@ -61,9 +60,7 @@ export function jobsOf(stage: Stage, depth: Depth): readonly Job[] {
     jobs.push({ stage, kind: "variants", variants: batch, isEarlier: true })
   }
 
-  for (const required of requiredWork) {
-    for (const route of routes) jobs.push({ ...required, route, kind: "required" })
-  }
+  for (const required of requiredWork) jobs.push({ ...required, kind: "required" })
   for (const step of requiredWork.flatMap(lessonStepsOf)) jobs.push({ ...step, kind: "step" })
 
   jobs.push({ stage, kind: "skeleton" })

@@ -8,6 +8,7 @@ import type { PlantedBug } from "./catchers.ts"
 import type { CaughtBy } from "./caught-by.ts"
 import { firstStepProblems } from "./first-steps.ts"
 import { jobName, type Job } from "./jobs.ts"
+import type { RequiredWork } from "./required-work.ts"
 import { safetyProblem } from "./safety.ts"
 import { experimentProblems, lessonStepProblems } from "./lesson-steps.ts"
 import { groupOf } from "../../course/required.ts"
@@ -138,11 +139,8 @@ function tally<T>(all: readonly T[], passes: (one: T) => boolean): Tally {
   return { passed, failed: all.length - passed }
 }
 
-function requiredWorkProblems(
-  { chapter, route }: Job & { readonly kind: "required" },
-  tests: Tests,
-): readonly string[] {
-  const name = `${chapter ?? "the required tests"} with all other work broken, on the route ${route}`
+function requiredWorkProblems({ chapter }: RequiredWork, tests: Tests): readonly string[] {
+  const name = `${chapter ?? "the required tests"} with all other work broken`
   if (tests.length === 0) return [`${name}: it has no tests`]
   return [...failuresIn(name, tests), ...harnessProblems(name, tests)]
 }

@@ -6,7 +6,6 @@ import { join, posix } from "node:path"
 import { makeTempFolder } from "#host/temp-folders"
 import { groupOf, splitRequired } from "../../course/required.ts"
 import { typeScriptFilesIn, writeFiles } from "../../lib/files.ts"
-import { stagesOnRoute, type Route } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
@@ -51,42 +50,21 @@ export function testsOfRequiredWork(
 }
 
 /**
- * The required tests to run for a route (an order of the projects). The default route gets all of them. Another route
- * changes only which projects fall back to the reference, and one test of each group is enough to check that.
- */
-export function testsOnRoute(
-  work: RequiredWork & { readonly route: Route },
-  all: readonly TestInfo[],
-): readonly TestInfo[] {
-  const tests = testsOfRequiredWork(work, all)
-  if (work.route === "whole") return tests
-
-  const isFirstOfGroup = (test: TestInfo): boolean => tests.find((other) => groupOf(other) === groupOf(test)) === test
-  return tests.filter(isFirstOfGroup)
-}
-
-/**
  * The code of a student who has written this required work exactly as in the reference solution, and has then broken
- * everything that they may go on to: the other chapters, every optional part, and the projects that come later on the
- * route. So one run covers every combination of the required work with other work.
+ * everything that they may go on to: the other chapters, every optional part, and the later projects. So one run
+ * covers every combination of the required work with other work.
  */
-export async function codeWithOnlyRequiredWorkCorrect(
-  work: RequiredWork & { readonly route: Route },
-): Promise<CodeSource> {
-  const route = stagesOnRoute(work.route)
-  const later = route.slice(route.indexOf(work.stage) + 1)
+export async function codeWithOnlyRequiredWorkCorrect(work: RequiredWork): Promise<CodeSource> {
   const numbers = rulesOfRequiredWork(work).map(({ number }) => number)
 
   const sourceRoot = await makeStudentRoot((stage, declaredExport) => {
     if (stage === work.stage && rulesOf(declaredExport).some((rule) => numbers.includes(rule))) return "reference"
-    return declaredExport.isOptional || later.includes(stage) ? "broken" : "skeleton"
+    return declaredExport.isOptional || stage.n > work.stage.n ? "broken" : "skeleton"
   })
 
   // None of the other work has passed its tests, so all of it should fall back to the reference.
-  return await withProjectFallbacks({ sourceRoot, referenceProjects: [], fallbackScope: work.stage.n }, work.stage, {
-    route,
-    passing: () => [],
-  })
+  const source = { sourceRoot, referenceProjects: [], fallbackScope: work.stage.n }
+  return await withProjectFallbacks(source, work.stage, () => [])
 }
 
 /** Where a student's export comes from. A broken one has no stub left, so it looks finished. */

@@ -6,7 +6,7 @@ import { conclusiveKinds, defaultConfig, type TestInfo, type TimeLimits } from "
 import { referenceSource, type CodeSource } from "../../test-runner/compile/code-source.ts"
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { SuiteRunner, type ProjectOptions } from "../../test-runner/run/suite-runner.ts"
-import { testsOnRoute } from "./required-work.ts"
+import { testsOfRequiredWork } from "./required-work.ts"
 import type { Depth } from "./depth.ts"
 import { testsOnEarlier } from "./earlier.ts"
 import { testsOfFirstStep } from "./first-steps.ts"
@@ -132,7 +132,7 @@ function optionsFor(job: Job, depth: Depth, costs: Map<string, number>): Project
   // The remaining special jobs run parts of the reference solution again. They only check which code the tests need, so
   // a few seeds are enough.
   const briefOptions = { ...longTimeoutOptions, config: { ...longTimeoutOptions.config, thoroughness: full ? 1 : 0.1 } }
-  if (job.kind === "required") return { ...briefOptions, select: (all) => testsOnRoute(job, all) }
+  if (job.kind === "required") return { ...briefOptions, select: (all) => testsOfRequiredWork(job, all) }
   if (job.kind === "step") {
     const shouldStop = (test: TestOutcome): boolean => test.failure !== undefined && isOfLessonStep(job, test)
     return { ...briefOptions, select: (all) => testsUpTo(job, all), shouldStop }

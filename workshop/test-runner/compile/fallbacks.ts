@@ -3,7 +3,6 @@
  * reasons.
  */
 import { isInAnotherLanguage } from "../../course/project-files.ts"
-import { projectsLeftOut } from "../../course/routes.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import {
   folder,
@@ -95,12 +94,9 @@ export function formatReplacedWork(all: readonly Fallback[]): readonly string[] 
 
 /**
  * Returns a trailing clause that lists what fell back to the reference because the student has not written it in
- * TypeScript, or an empty string. It does not mention the projects that the student's route leaves out.
+ * TypeScript, or an empty string.
  */
-export function describeUnwritten(all: readonly Fallback[]): string {
-  const leftOut = projectsLeftOut().map(({ n }) => n)
-  const fallbacks = all.filter(({ project, isUntouched }) => !isUntouched || !leftOut.includes(project))
-
+export function describeUnwritten(fallbacks: readonly Fallback[]): string {
   const skipped = stagesOf(fallbacks.filter(({ isSkipped }) => isSkipped).map(({ project }) => project))
   const inOtherLanguages = fallbacks.filter(({ language, isUntouched }) => language !== undefined && !isUntouched)
   const unwritten = fallbacks.filter((item) => !inOtherLanguages.includes(item) && !item.isBegun && !item.isSkipped)

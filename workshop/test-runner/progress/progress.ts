@@ -3,7 +3,7 @@ import { passingMilestones, savedResult } from "./saved-results.ts"
 import { isComplete, splitRequired } from "../../course/required.ts"
 import { modifiedAt } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
-import { projectsLeftOut, skippedProjects, stagesOnRoute } from "../../course/routes.ts"
+import { skippedProjects } from "../../course/skipped-projects.ts"
 import { hasReference } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
 import { changedFiles } from "../../course/skeletons.ts"
@@ -102,7 +102,7 @@ export function lastEditedFile(stage: Stage): string | undefined {
 }
 
 export function lastEditedStage(): Stage | undefined {
-  const started = stagesOnRoute().filter((stage) => isStarted(stage))
+  const started = stages.filter((stage) => isStarted(stage))
   return started.toSorted((a, b) => editedAt(a) - editedAt(b)).at(-1)
 }
 
@@ -114,21 +114,14 @@ export function currentStage(): Stage | undefined {
 
 /**
  * Returns the project to work on after one that is done. That is a later project that is in progress, or else the next
- * unfinished project on the route, or else any other that the student has left unfinished. It never leads back to a
- * project that they have skipped.
+ * unfinished project, or else any other that the student has left unfinished. It never leads back to a project that
+ * they have skipped.
  */
 export function stageAfter(done: Stage | undefined): Stage | undefined {
-  const route = stagesOnRoute()
-  const leftOut = projectsLeftOut()
-  const rest = done ? route.slice(route.indexOf(done) + 1) : route
-
-  // The projects that a route leaves out lead only to each other. On "Raft first", for example, a student may begin
-  // project 3 only for its exercise, and that must not make it the next project.
-  const hasLeftRoute = done !== undefined && leftOut.includes(done)
-  const later = hasLeftRoute ? rest : rest.filter((stage) => !leftOut.includes(stage))
-
+  const later = done ? stages.filter(({ n }) => n > done.n) : stages
   const skipped = skippedProjects()
-  const others = route.filter((stage) => stage !== done && !skipped.includes(stage))
+  const others = stages.filter((stage) => stage !== done && !skipped.includes(stage))
+
   return later.find(isInProgress) ?? [...later, ...others].find((stage) => !isDone(stage))
 }
 

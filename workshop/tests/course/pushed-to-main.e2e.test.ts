@@ -29,7 +29,7 @@ test("work on main reaches no classmate, and stays with its author after a rever
     "projects/04-the-log/given/print.ts",
     "projects/04-the-log/contract.ts",
     "projects/03-planning/PLAN.md",
-    "projects/route.txt",
+    "projects/not-implemented.ts",
     pythonLog,
     "projects/go/the_log.go",
     pythonSkeleton, // a student may edit the wrong copy

@@ -39,7 +39,7 @@ export const course: Texts = {
   ...skeletons,
   [recordPath]: recordOf(skeletons),
   [pythonSkeleton]: "# to write\n",
-  "projects/route.txt": "# none\n",
+  "projects/not-implemented.ts": "// shared by all projects\n",
   "docs/examples/echo.ts": "// an example\n",
   "kit.json": formatKitFile("the first"),
 }

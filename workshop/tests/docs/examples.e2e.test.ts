@@ -1,13 +1,11 @@
 /** Runs the commands in the documents, and compares what they print with what the documents show. */
 import { describe, expect, test } from "vitest"
 import { documents } from "../../pages/book/pages.ts"
-import { routes } from "../../course/routes.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { Clone, SharedClone } from "../helpers/clone.ts"
 import { examplesIn, runExample } from "./examples.ts"
 import { expectAsShown, matchesOutput, updateOutput } from "./rewrite.ts"
 import { huntPage, writeExampleNemesis, writeUpToExperiment, writeWithBug } from "./students.ts"
-import { weeklyIf } from "../helpers/weekly.ts"
 
 const clone = new SharedClone()
 const allExamples = documents(clone.path).flatMap(examplesIn)
@@ -29,12 +27,10 @@ describe("on a student's code", () => {
     const { location, command, bug, experiment } = example
 
     if (experiment !== undefined) {
-      for (const route of routes) {
-        test(`${location} on the route ${route}`, weeklyIf(route !== "whole"), async () => {
-          writeUpToExperiment(student, experiment, route)
-          await expectAsShown(example, runExample(command, student.path))
-        })
-      }
+      test(location, async () => {
+        writeUpToExperiment(student, experiment)
+        await expectAsShown(example, runExample(command, student.path))
+      })
     } else if (bug !== undefined) {
       test(location, async () => {
         writeWithBug(student, bug)

@@ -1,6 +1,5 @@
 /** Writes the code of a student's that some of the documents' commands need, into a clone that has the skeletons. */
-import { routeFile, stagesOnRoute, type Route } from "../../course/routes.ts"
-import { parseStages } from "../../course/stages.ts"
+import { parseStages, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
@@ -14,19 +13,15 @@ export function writeWithBug(student: Repository, id: string): void {
 }
 
 /**
- * The student has finished the earlier projects of a route, and has followed the next page from its
- * skeleton up to an experiment.
+ * The student has finished the earlier projects, and has followed the next page from its skeleton up to an experiment.
  * @param id  an entry of `tests/verification/experiments.diff`. The project's entries before it are applied too
  */
-export function writeUpToExperiment(student: Repository, id: string, route: Route): void {
+export function writeUpToExperiment(student: Repository, id: string): void {
   const all = changesInDiff(root, experimentsDiff)
   const experiment = all.find((change) => change.id === id)
   if (!experiment) throw new Error(`${experimentsDiff} has no entry ${id}`)
 
-  student.write(routeFile.path, `${route}\n`)
-
-  const order = stagesOnRoute(route)
-  for (const { name } of order.slice(0, order.indexOf(experiment.stage))) student.solve(name)
+  for (const { name } of stages.filter(({ n }) => n < experiment.stage.n)) student.solve(name)
 
   const written = all.slice(0, all.indexOf(experiment) + 1).filter(({ stage }) => stage === experiment.stage)
   for (const [path, edits] of written.flatMap((change) => [...change.edits])) {

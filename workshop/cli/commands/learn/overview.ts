@@ -3,8 +3,9 @@
  */
 import { courseTitle } from "../../../pages/shared/navigation.ts"
 import { isComplete, splitRequired, formatProgress } from "../../../course/required.ts"
-import { chosenRoute, skippedProjects, stagesOnRoute } from "../../../course/routes.ts"
+import { skippedProjects } from "../../../course/skipped-projects.ts"
 import { isAvailable } from "../../../course/sealed/kit-commands.ts"
+import { hasReference } from "../../../course/sealed/kit-info.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { savedResult } from "../../../test-runner/progress/saved-results.ts"
 import {
@@ -14,7 +15,7 @@ import {
   isStarted,
   lastEditedStage,
 } from "../../../test-runner/progress/progress.ts"
-import { stages, type Stage } from "../../../course/stages.ts"
+import { planningStage, stages, type Stage } from "../../../course/stages.ts"
 import { languageFor } from "../../../test-runner/progress/language.ts"
 import { formatChallengesWon } from "../../report/challenges.ts"
 import { formatCourseEnd } from "../../report/course-end.ts"
@@ -36,10 +37,11 @@ const daysWidth = 10
 export function overview(): string {
   const current = currentStage()
   const skipped = skippedProjects().filter((stage) => stage !== current)
-  const rows = stagesOnRoute().map((stage) => formatRow(stage, stage === current, skipped.includes(stage)))
+  const rows = stages.map((stage) => formatRow(stage, stage === current, skipped.includes(stage)))
   const point = current && isStarted(current) ? findStoppingPoint(current) : undefined
-  const title = bold(courseTitle) + (chosenRoute() === "raft-first" ? dim(" · Raft first") : "")
-  const footer = ["", formatNextStep(current, point), "", ...formatPages(current, point), ...formatSuggestions()]
+  const title = bold(courseTitle)
+  const pointers = [...formatPages(current, point), ...formatSuggestions(current)]
+  const footer = ["", formatNextStep(current, point), "", ...pointers]
 
   const whole = ["", title, "", ...rows, ...footer].join("\n")
   const fits = !process.stdout.isTTY || whole.split("\n").length < (process.stdout.rows || Infinity)
@@ -75,9 +77,8 @@ function iconFor(stage: Stage, isCurrent: boolean): string {
  * current project would otherwise scroll away.
  */
 function withoutUnstarted(lines: readonly string[], current: Stage | undefined): readonly string[] {
-  const route = stagesOnRoute()
-  const later = route.filter((stage) => stage !== current && !isStarted(stage))
-  const kept = lines.filter((_, i) => !later.some((stage) => stage === route[i]))
+  const later = stages.filter((stage) => stage !== current && !isStarted(stage))
+  const kept = lines.filter((_, i) => !later.some((stage) => stage === stages[i]))
   return later.length === 0 ? kept : [...kept, dim(`      not started: ${formatList(later)}`)]
 }
 
@@ -103,16 +104,15 @@ function formatPages(current: Stage | undefined, point: StoppingPoint | undefine
 }
 
 /**
- * Points to the page of the student's day. Only the evenings cover "Raft first", and the projects after day 4.
+ * Points to the page of the student's day. Only the evenings cover the projects after day 4.
  * @param dayOfFinished  the day of the work that has just been finished. A day goes on after its last test has passed
  */
 function formatTimetable(days: readonly number[], dayOfFinished: number | undefined): readonly string[] {
-  const evenings = formatSuggestion("A plan for your evenings:", cyan(eveningsPage))
-  if (chosenRoute() === "raft-first") return [evenings]
   if (hasStartedNothing()) {
     return [formatSuggestion("Five days, or evenings?", `${cyan(daysPage)} or ${cyan(eveningsPage)}`)]
   }
 
+  const evenings = formatSuggestion("A plan for your evenings:", cyan(eveningsPage))
   const plans = days.map((day) => formatSuggestion(`The plan for day ${day}:`, cyan(pageOfDay(day))))
   const ahead = plans.length > 0 ? plans : [evenings]
   if (dayOfFinished === undefined || days.includes(dayOfFinished)) return ahead
@@ -120,26 +120,24 @@ function formatTimetable(days: readonly number[], dayOfFinished: number | undefi
   return [formatSuggestion(`The rest of day ${dayOfFinished}:`, cyan(pageOfDay(dayOfFinished))), ...ahead]
 }
 
-/**
- * Suggests the introduction and the other route. "Raft first" is suggested until project 4 or a later one is started.
- */
-function formatSuggestions(): readonly string[] {
-  const started = stages.filter((stage) => isStarted(stage))
-  const isNew = started.length === 0
-  const isRaftFirst = chosenRoute() === "raft-first"
-  const hasBegunRaft = started.some(({ kind }) => kind !== "warm-up")
-
+/** Suggests the book, and to a beginner also the introduction and a way past the warm-up. */
+function formatSuggestions(current: Stage | undefined): readonly string[] {
   const lines: string[] = []
   const suggest = (question: string, answer: string) => lines.push(formatSuggestion(question, answer))
 
   suggest("Read it in your browser:", cyan("npx workshop book"))
-  if (isNew) suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
-  if (isNew && isRaftFirst) suggest("Prefer the whole course?", cyan("npx workshop start --route whole"))
+  if (hasStartedNothing()) {
+    suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
+  }
+  if (canSkipWarmUp(current)) suggest("Want to skip the warm-up?", cyan("npx workshop start 4"))
 
-  const toRaftFirst = "npx workshop start --route raft-first"
-  const canChangeRoute = !isRaftFirst && !hasBegunRaft && isAvailable(toRaftFirst)
-  if (canChangeRoute) suggest("Want to build Raft first?", cyan(toRaftFirst))
   return lines
+}
+
+/** Raft builds on project 3, so a student cannot skip it in a kit that lacks its reference solution. */
+function canSkipWarmUp(current: Stage | undefined): boolean {
+  const hasBegunRaft = stages.some((stage) => stage.kind !== "warm-up" && isStarted(stage))
+  return current?.kind === "warm-up" && !hasBegunRaft && hasReference(planningStage)
 }
 
 function formatState(stage: Stage, started: boolean): string {

@@ -17,9 +17,6 @@ import { isStarted, NothingWritten } from "../../../test-runner/progress/progres
 import { folder, parseStage, fullStage, type Stage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { root } from "../../../lib/root.ts"
-import { hasReference } from "../../../course/sealed/kit-info.ts"
-import { laterProjects } from "../../../test-runner/progress/project-fallbacks.ts"
-import { describeReferenceInUse } from "../../report/whose-code.ts"
 import { dim, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
 import { moduleNameOf, ownServer } from "../../../course/exercises.ts"
 import { requireTypeScript } from "../../../test-runner/progress/language.ts"
@@ -49,16 +46,8 @@ export async function run(
   const wantsHelp = programArgs.includes("--help") || programArgs.includes("-h")
   const { stage, name, contents } = programFor(first, options, wantsHelp)
   const subjectCode = findSubject(subject, stage)
-  const requested = codeSourceForTool(subjectCode, stage, on)
+  const source = codeSourceForTool(subjectCode, stage, on)
 
-  // A project's program uses the same projects as its tests. A file or a snippet gets all that the student has
-  // written.
-  const isProjectProgram = name.startsWith(folder("projects", stage))
-  const hasDefaultOptions = subject === "mine" && on === undefined
-  const replaced = isProjectProgram && hasDefaultOptions ? projectsToReplace(stage) : []
-  if (replaced.length > 0) process.stderr.write(`${dim(describeReferenceInUse(replaced))}\n`)
-
-  const source = { ...requested, referenceProjects: [...requested.referenceProjects, ...replaced.map(({ n }) => n)] }
   const built = await bundleText(source, contents, { sourcemap: "inline" }).catch(throwLoadError)
   const code = built.outputFiles[0]?.text ?? ""
   if (!wantsHelp) printFallbacks(name, built.fallbacks)
@@ -70,14 +59,6 @@ export async function run(
   // With --eval, the first argument does not name a program, so it is for the snippet.
   const args = isSnippet && first !== undefined ? [first, ...programArgs] : programArgs
   await start(code, name, args)
-}
-
-/**
- * The half-written projects that `stage` imports but that the student takes later. The reference solutions replace
- * them. A project that is not started needs no replacement, since all its functions fall back anyway.
- */
-function projectsToReplace(stage: Stage): readonly Stage[] {
-  return laterProjects(stage).filter((project) => hasReference(project) && isStarted(project))
 }
 
 /**

@@ -8,7 +8,6 @@ import { removeTempFolder } from "#host/temp-folders"
 import { buildsOn } from "../../../course/imported-stages.ts"
 import { isInAnotherLanguage } from "../../../course/project-files.ts"
 import { categoryOf, groupOf, pointsOf } from "../../../course/required.ts"
-import { chosenRoute, stagesOnRoute } from "../../../course/routes.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { hasCode } from "../../../lib/files.ts"
@@ -108,11 +107,10 @@ async function choicesAtHome(
   begun: readonly Stage[],
   sourceRoot: string,
 ): Promise<readonly OwnEarlierProjects[]> {
-  const progress = { route: stagesOnRoute(chosenRoute(sourceRoot) ?? "whole"), passing: () => [] }
   const inOtherLanguages = begun.filter((project) => isInAnotherLanguage(project, sourceRoot)).map(({ n }) => n)
-  const source = await withProjectFallbacks({ sourceRoot, referenceProjects: inOtherLanguages }, stage, progress)
+  const source = await withProjectFallbacks({ sourceRoot, referenceProjects: inOtherLanguages }, stage, () => [])
 
-  const least = { referenceProjects: source.referenceProjects, forcedFallbacks: source.forcedFallbacks ?? [] }
+  const least = { referenceProjects: inOtherLanguages, forcedFallbacks: source.forcedFallbacks ?? [] }
   const most = { referenceProjects: [], forcedFallbacks: [] }
   return isDeepStrictEqual(least, most) ? [most] : [least, most]
 }

@@ -151,10 +151,9 @@ describe("what comes next", () => {
   })
 
   test("after the last of Raft's projects", async () => {
-    await student.succeeds("start --route raft-first")
-    for (const name of ["04-the-log", "07-leader-election", "05-log-replication"]) await student.finish(name)
+    for (const name of ["04-the-log", "05-log-replication", "06-consensus"]) await student.finish(name)
 
-    expect(endOf(await student.finish("06-consensus"))).toMatchSnapshot()
+    expect(endOf(await student.finish("07-leader-election"))).toMatchSnapshot()
   })
 
   test("after project 10", async () => {
@@ -175,12 +174,6 @@ describe("the heading says whose code runs", () => {
     await student.finish("04-the-log")
     student.touch(log)
     expect(await headingFor("test 5a")).toMatchSnapshot()
-  })
-
-  test("if a project comes later on the route", async () => {
-    await student.succeeds("start --route raft-first")
-    await student.finish("04-the-log")
-    expect(await headingFor("test 7a")).toMatchSnapshot()
   })
 
   test("if a function is begun but not finished, and names no untouched one in the same file", async () => {

@@ -19,7 +19,6 @@ afterAll(() => grader.close())
 
 const log = "projects/04-the-log/index.ts"
 const replication = "projects/05-log-replication/index.ts"
-const election = "projects/07-leader-election/index.ts"
 
 /** If `before` is empty, `after` goes at the top of the file. */
 type Edit = readonly [path: string, before: string, after: string]
@@ -57,12 +56,6 @@ describe.skipIf(process.platform === "win32")("the student's own earlier project
       [replication, "lastIndex(node.log) + 1", "lastIndex(node.log, 1)"],
     ])
     expect(await gradeOn("5a.2", files)).toEqual({ passes: true, isOnOwn: true })
-  })
-
-  test("do not include wrong work that comes later on the student's route", async () => {
-    const route: Edit = ["projects/route.txt", "", "raft-first\n"]
-    const files = edited([route, exportsHelper, usesHelper(election), [replication, "", "throw new Error()\n"]])
-    expect(await gradeOn("7a.1", files)).toEqual({ passes: true, isOnOwn: true })
   })
 
   test.each([

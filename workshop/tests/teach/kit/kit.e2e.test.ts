@@ -28,7 +28,6 @@ import { linkProblems } from "../../docs/links.ts"
 import { documents } from "../../../pages/book/pages.ts"
 import { tickets } from "../../../../tests/09-simulation/support/tickets.ts"
 import { git } from "../../../lib/git.ts"
-import { routeFile } from "../../../course/routes.ts"
 import { expectImportsToExist } from "./kit-imports.ts"
 import { addPrivateFiles, findCopies, findLines, findPrivate, secretLines, type PublishedTexts } from "./leaks.ts"
 import { studentsOf } from "./students.ts"
@@ -109,10 +108,7 @@ describe("a kit", () => {
 
   test("has the original skeletons and none of the instructor's work", () => {
     const projects = filesIn("projects", kitFolder)
-    expect(Object.fromEntries(projects.map((path) => [path, read(path)]))).toEqual({
-      ...skeletons,
-      [routeFile.path]: routeFile.shipped,
-    })
+    expect(Object.fromEntries(projects.map((path) => [path, read(path)]))).toEqual(skeletons)
   })
 
   test("contains no line from a solution or a suite", () => {

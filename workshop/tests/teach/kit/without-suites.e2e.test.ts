@@ -164,8 +164,8 @@ describe("in a bare kit", () => {
     expect(student.read("README.md")).toContain("npm test")
     expect(student.read("README.md")).not.toMatch(/workshop (test|blame) \d|<!--/)
 
+    expect(await student.expectSuccess("", "npx workshop book")).not.toContain("npx workshop start 4")
     await student.expectSuccess("start 5", "projects 3 and 4")
-    await student.expectUsageError("start --route raft-first", "projects 3, 5 and 6")
     await student.expectUsageError("play late-post", "lab/play.html#late-post")
     await student.expectUsageError("search --bug commit-old-term", refusal)
     await student.expectUsageError("simulate --subject reference", "projects 3 to 7")

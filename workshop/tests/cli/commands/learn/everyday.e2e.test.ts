@@ -40,17 +40,18 @@ test("a beginner makes the usual mistakes in project 1, is led to each, and fini
   await clone.expectSuccess("", /✔ 1 .* ▶ 2 /)
 })
 
-test("on the route Raft first, project 7 runs on the student's project 5 once that has passed", async () => {
-  await clone.expectSuccess("start --route raft-first", "npx workshop book 4")
+test("a student can begin at project 7, which runs on their project 5 once they have written that", async () => {
+  await clone.expectSuccess("start 7", "npx workshop book 7")
   clone.copyStudentWork("07-leader-election")
+  await clone.expectSuccess("test 7c.9", "✔ 7c.9")
+
   clone.copyStudentWork("05-log-replication")
 
   const sayOnce = 'if (!("hasRun" in lead)) console.log("my lead"), Object.assign(lead, { hasRun: true })\n'
   clone.edit("projects/05-log-replication/index.ts", "  const nextIndex:", `${sayOnce}$&`)
 
-  expect(await clone.expectSuccess("test 7c.9", "✔ 7c.9")).not.toContain("my lead")
-  await clone.expectSuccess("test 5", "my lead")
   await clone.expectSuccess("test 7c.9", "my lead")
+  expect(await clone.expectSuccess("test 7c.9 --on reference", "✔ 7c.9")).not.toContain("my lead")
 })
 
 test("a student can begin at project 8, and is told how long their search took to find Figure 8", async () => {
@@ -126,16 +127,12 @@ test("projects in another folder can be tested, regardless of that folder's pack
   await expectSuccess("test 4 --subject other --test 4c.2", "✔ 4c.2", clone.inSubprocess)
 })
 
-test("our workflows run until a student has written something or chosen a route", async () => {
+test("our workflows run until a student has written something", () => {
   const args = ["--import", "tsx", "workshop/maintenance/whose-repository.ts"]
   const whose = (): string => execFileSync(process.execPath, args, { cwd: clone.path, encoding: "utf8" }).trim()
 
   expect(whose()).toBe("isCourse=true")
 
   clone.copyStudentWork("01-kv-server")
-  expect(whose()).toBe("isCourse=false")
-
-  clone.restoreSkeletons()
-  await clone.workshop("start", "--route", "raft-first")
   expect(whose()).toBe("isCourse=false")
 })

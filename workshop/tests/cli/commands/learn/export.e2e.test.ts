@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs"
+import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { readSkeletons } from "../../../../course/skeletons.ts"
@@ -101,6 +101,7 @@ async function beginSomeWork(): Promise<void> {
 test("after project 7, an export keeps the work that is begun, and npm start runs even project 11's servers", async () => {
   writeFiles(clone.path, raftOnly)
   await beginSomeWork()
+  clone.write("projects/route.txt", "raft-first\n") // left over from release 6
   const exported = new Exported()
   await clone.expectSuccess(`export ${exported.path} --project 11`, "`toRequest`")
 
@@ -109,6 +110,7 @@ test("after project 7, an export keeps the work that is begun, and npm start run
   expect(exported.read(noted)).toContain("// My plan")
   expect(exported.read("projects/03-planning/PLAN.md")).toBe("My answers")
   expect(exported.read("README.md")).toContain("`toRequest`")
+  expect(existsSync(join(exported.path, "projects/route.txt"))).toBe(false)
 
   const clusterFile = "projects/03-planning/given/cluster.json"
   let addresses = exported.read(clusterFile)

@@ -1,13 +1,10 @@
 /** Tests where the overview and the hints lead a student, as they work through made-up suites. */
 import { describe, expect, test } from "vitest"
 import { hintsFor } from "../../../../course/page-order.ts"
-import { routeFile } from "../../../../course/routes.ts"
 import { specOf } from "../../../../course/spec.ts"
 import { electionStage, fullStage, logStage, parseStage, planningStage } from "../../../../course/stages.ts"
-import { root } from "../../../../lib/root.ts"
 import { findStoppingPoint } from "../../../../test-runner/diagnosis/stopping-point.ts"
 import { canBuildOn, currentStage, isDone } from "../../../../test-runner/progress/progress.ts"
-import { withProjectFallbacks } from "../../../../test-runner/progress/project-fallbacks.ts"
 import { savedResult, wonLevels } from "../../../../test-runner/progress/saved-results.ts"
 import { notLoading, notWritten, wrongResult } from "../../../helpers/made-up-suites.ts"
 import { Student } from "../../../helpers/student.ts"
@@ -16,51 +13,42 @@ const student = new Student()
 const log = "projects/04-the-log/index.ts"
 const memory = ".workshop/memory.json"
 
-/** The earlier and later projects for which project 7's tests use the reference solution. */
-async function referenceProjectsOf7(): Promise<readonly number[]> {
-  const source = await withProjectFallbacks({ sourceRoot: root, referenceProjects: [] }, electionStage)
-  return source.referenceProjects.toSorted()
-}
+describe("the next project", () => {
+  test("may be an earlier one that is unfinished, but not one that was skipped", async () => {
+    student.touch("projects/11-the-rest-of-raft/backtracking.ts")
+    expect(await student.succeeds("test 11b")).not.toMatch(/^!/m)
+    expect(currentStage()).toBeUndefined()
 
-describe("a route", () => {
-  test("is kept in a file, and decides the first project", async () => {
-    await student.succeeds("start --route raft-first")
-    expect(student.read(routeFile.path)).toBe(`${routeFile.shipped}raft-first\n`)
-    expect(currentStage()?.n).toBe(4)
-
-    await student.succeeds("start --route whole")
-    expect(currentStage()?.n).toBe(1)
+    student.touch("projects/10-the-system/machine.ts")
+    await student.succeeds("test 11b")
+    expect(currentStage()?.n).toBe(10)
   })
 
-  test("on Raft first, project 7 stays done while project 5 is half written, and uses it once it passes", async () => {
-    await student.succeeds("start --route raft-first")
-    expect(await student.finish("04-the-log")).toContain("npx workshop start 7")
+  test("is never one that was finished ahead of its turn", async () => {
     await student.finish("07-leader-election")
-
     student.touch("projects/05-log-replication/index.ts")
     await student.fails("test 5", { failing: { "5b.1": wrongResult } })
     expect(isDone(electionStage)).toBe(true)
     expect(currentStage()?.n).toBe(5)
-    expect(await referenceProjectsOf7()).toEqual([3, 5, 6])
 
     expect(await student.finish("05-log-replication")).toContain("npx workshop start 6")
-    expect(isDone(electionStage)).toBe(true)
-    expect(await referenceProjectsOf7()).toEqual([3, 6])
+    expect(await student.finish("06-consensus")).toContain("npx workshop start 8")
   })
+})
 
-  test.each(["whole", "raft-first"])(
-    "%s leads back to an unfinished project, but not to a skipped one",
-    async (route) => {
-      await student.succeeds(`start --route ${route}`)
-      student.touch("projects/11-the-rest-of-raft/backtracking.ts")
-      expect(await student.succeeds("test 11b")).not.toMatch(/^!/m)
-      expect(currentStage()).toBeUndefined()
+test("a way past the warm-up is offered until the warm-up is done, or a later project is begun", async () => {
+  const offer = /warm-up\? +npx workshop start 4/
 
-      student.touch("projects/10-the-system/machine.ts")
-      await student.succeeds("test 11b")
-      expect(currentStage()?.n).toBe(10)
-    },
-  )
+  await student.finish("01-kv-server")
+  expect(await student.overview()).toMatch(offer)
+
+  await student.finish("03-planning")
+  expect(await student.overview()).not.toMatch(offer)
+
+  await student.finish("04-the-log")
+  student.touch("projects/02-traffic-light/controller.ts")
+  expect(currentStage()?.n).toBe(2)
+  expect(await student.overview()).not.toMatch(offer)
 })
 
 describe("a project is done", () => {
@@ -103,7 +91,7 @@ describe("a project is done", () => {
   })
 })
 
-test("the server is offered after project 7 on both routes, and can be skipped, even if it is broken", async () => {
+test("the server is offered after project 7, and can be skipped, even if it is broken", async () => {
   const ownServer = "projects/07-leader-election/own-server.ts"
   const offers = async () => (await student.overview()).match(/npx workshop (start|test) \d\w*/g)
   student.touch("projects/07-leader-election/index.ts")
@@ -111,16 +99,15 @@ test("the server is offered after project 7 on both routes, and can be skipped, 
   await student.succeeds("test 7", { failing: { "7j.1": notWritten("startServer") } })
   expect(await offers()).toEqual(["npx workshop start 7j", "npx workshop start 8"])
 
-  expect(await student.succeeds("start 7j --route raft-first")).toContain(ownServer)
-  expect(await offers()).toEqual(["npx workshop start 7j", "npx workshop start 5"])
+  expect(await student.succeeds("start 7j")).toContain(ownServer)
 
   student.touch(ownServer)
   await student.fails("test 7j", notLoading(electionStage, ownServer))
   expect(isDone(electionStage)).toBe(true)
-  expect(await offers()).toEqual(["npx workshop test 7j", "npx workshop start 5"])
+  expect(await offers()).toEqual(["npx workshop test 7j", "npx workshop start 8"])
 
   await student.succeeds("test 7j")
-  expect(currentStage()?.n).toBe(5)
+  expect(currentStage()?.n).toBe(8)
   expect(await offers()).not.toContain("npx workshop start 7j")
 })
 

@@ -32,11 +32,6 @@ describe("the overview", () => {
     expect(withoutFirstStep(overview)).toMatchSnapshot()
   })
 
-  test("on the route Raft first", async () => {
-    await student.succeeds("start --route raft-first")
-    expect(withoutFirstStep(await student.overview())).toMatchSnapshot()
-  })
-
   test("of work that is not tested, on its second day", async () => {
     student.touch("projects/06-consensus/service.ts")
     expect(await student.overview()).toMatchSnapshot()

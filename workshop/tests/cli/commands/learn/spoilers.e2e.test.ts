@@ -45,7 +45,7 @@ test.for([
 ])("the failure of $experiment is hidden, and so is each title that tells", async ({ experiment, rule, spoiler }) => {
   const stage = parseStage(experiment.charAt(0))
   const spoilers = spoilersOf(stage)
-  writeUpToExperiment(clone, experiment, "raft-first")
+  writeUpToExperiment(clone, experiment)
 
   expect(spoilers.inFirstFailure(await runUpTo(stage, rule))?.number).toBe(rule)
 
@@ -63,7 +63,7 @@ test("an ordinary mistake in the step of an experiment is shown at once", async 
 })
 
 test("a slip in an early step of project 7 is not put down to the timer, which comes later", async () => {
-  writeUpToExperiment(clone, "7/first-come", "raft-first")
+  writeUpToExperiment(clone, "7/first-come")
   clone.edit("projects/07-leader-election/index.ts", "from: node.id, term,", "from: node.id, term: node.currentTerm,")
   const run = await runUpTo(electionStage, 16)
 
