@@ -21,11 +21,11 @@ export const firstStage: Stage = logStage
  * The order in which the editor suggests the projects. A newcomer begins with Raft itself, and practises the style of
  * `step` in project 3 just before project 5 needs it.
  */
-const route: readonly Stage[] = [firstStage, planningStage, replicationStage, consensusStage, electionStage]
+const order: readonly Stage[] = [firstStage, planningStage, replicationStage, consensusStage, electionStage]
 
 /** The project to suggest after this one: the next that is not done, or else an earlier part of Raft that is not. */
 export function stageAfter(current: Stage, done: readonly number[]): Stage | undefined {
-  const later = route.slice(route.indexOf(current) + 1)
+  const later = order.slice(order.indexOf(current) + 1)
   return [...later, ...raftStages].find((stage) => stage !== current && !done.includes(stage.n))
 }
 
