@@ -59,7 +59,7 @@ export class EditorSession {
   readonly #draw: () => void
   readonly #redraw = (): void => this.set({})
 
-  readonly work = new Work(data.skeletons, () => this.#onForeignChange())
+  readonly work = new Work(data.skeletons, (paths) => this.#onForeignChange(paths))
   readonly loader = new Loader(this.#redraw)
   readonly frames = new Frames(this.loader)
   readonly types = new TypeChecker(this.work)
@@ -69,8 +69,8 @@ export class EditorSession {
   /** The lesson beside the code, and the code above its results. */
   readonly columns = new Split("columns", defaultPercent.lesson, this.work, this.#redraw)
   readonly rows = new Split("rows", defaultPercent.code, this.work, this.#redraw)
-  /** How often another tab has changed the code. */
-  foreignChanges = 0
+  /** How often another tab has changed each file, by its path. */
+  readonly foreignChanges = new Map<string, number>()
 
   /** The page that each project's lesson was at when the student left it. */
   readonly #lessons = new Map<Stage, FramedPage>()
@@ -219,8 +219,8 @@ export class EditorSession {
     this.tests.onEdit(typingAt)
   }
 
-  #onForeignChange(): void {
-    this.foreignChanges++
+  #onForeignChange(paths: readonly string[]): void {
+    for (const path of paths) this.foreignChanges.set(path, (this.foreignChanges.get(path) ?? 0) + 1)
     this.edit({})
   }
 

@@ -26,15 +26,17 @@ export class Work {
 
   readonly #isBlocked = storedItems() === undefined
 
-  /** @param onForeignChange  called after another tab has changed the code */
-  constructor(skeletons: Texts, onForeignChange: () => void) {
+  /** @param onForeignChange  called with the paths of the source files that another tab has changed */
+  constructor(skeletons: Texts, onForeignChange: (paths: readonly string[]) => void) {
     this.#skeletons = skeletons
     this.#read()
 
     const catchUp = (): void => {
-      const before = JSON.stringify(this.changedFiles)
+      const before = this.sources
       this.#read()
-      if (JSON.stringify(this.changedFiles) !== before) onForeignChange()
+
+      const changed = Object.keys({ ...before, ...this.sources }).filter((path) => this.text(path) !== before[path])
+      if (changed.length > 0) onForeignChange(changed)
     }
 
     // A tab in the background may be frozen, and miss the event about a change. It must not overwrite that change

@@ -69,6 +69,8 @@ function ResetButton({ session }: SessionProps) {
 interface HiddenFile {
   readonly state: EditorState
   readonly scrollPosition: StateEffect<unknown>
+  /** How often another tab had changed the file when this state was created. */
+  readonly foreignChanges: number
 }
 
 function CodeMirror({ session }: SessionProps) {
@@ -78,21 +80,26 @@ function CodeMirror({ session }: SessionProps) {
   const holder = useRef<HTMLDivElement>(null)
   const view = useMemo(() => new EditorView(), [])
 
-  // Each file keeps its cursor and its history while another one is shown. After a change in another tab, the histories
-  // start over, since a single undo would otherwise take back all the work that was done there.
-  const hiddenFiles = useMemo(() => new Map<string, HiddenFile>(), [session.foreignChanges])
+  // Each file keeps its cursor and its history while another one is shown. If another tab changes a file, its history
+  // starts over, since a single undo would otherwise take back all the work that was done there.
+  const hiddenFiles = useMemo(() => new Map<string, HiddenFile>(), [])
+  const foreignChanges = session.foreignChanges.get(shown.file) ?? 0
 
   useLayoutEffect(() => holder.current?.append(view.dom), [])
 
   useLayoutEffect(() => {
+    if (hiddenFiles.get(shown.file)?.foreignChanges !== foreignChanges) hiddenFiles.delete(shown.file)
+
     const hidden = hiddenFiles.get(shown.file)
     view.setState(hidden?.state ?? createFileState(shown.file, session))
 
     if (hidden) view.dispatch({ effects: hidden.scrollPosition })
     else moveCursor(view, view.state.selection.main.head)
 
-    return () => void hiddenFiles.set(shown.file, { state: view.state, scrollPosition: view.scrollSnapshot() })
-  }, [shown.file, hiddenFiles])
+    return () => {
+      hiddenFiles.set(shown.file, { state: view.state, scrollPosition: view.scrollSnapshot(), foreignChanges })
+    }
+  }, [shown.file, foreignChanges])
 
   useLayoutEffect(() => view.dispatch({ effects: checkAgain.of(null) }), [session.types.isStarted])
 
