@@ -86,6 +86,8 @@ export interface Verdict {
   /** The first test that was stopped by the clock, and so has neither passed nor failed. */
   readonly undecided:
     { readonly id: string; readonly summary: string; readonly location: Location | undefined } | undefined
+  /** The number of the lesson's step that the test to fix next belongs to, if there is such a test. */
+  readonly step: string | undefined
   /** Whether every required test has passed. */
   readonly isDone: boolean
   /** The projects whose required tests have passed on their present files. */

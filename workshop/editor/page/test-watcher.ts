@@ -9,6 +9,7 @@ import type { TypeProblem } from "../../test-runner/compile/type-problems.ts"
 import { messageOf } from "../../pages/shared/page/common.ts"
 import { firstStage, isEditable, stageOfFile } from "../projects.ts"
 import type { Printed, ShownFailure, Texts, Verdict } from "../protocol.ts"
+import { stepsOf, type Step } from "./data.ts"
 import { runMarker } from "./run-marker.ts"
 import type { TaskRunner } from "./task-runner.ts"
 import type { TypeChecker } from "./type-checker.ts"
@@ -56,6 +57,8 @@ const pauseMs = 400
 const crashedLastTime =
   "This page closed while the tests were running, perhaps because your code used up all the memory. Your work is saved. The tests will run again when you change it."
 
+const stepPath = ({ n }: Stage): string => `.workshop/steps/${n}`
+
 export class TestWatcher {
   state: TestsState = { ...noResults, status: { kind: "changed" }, doneProjects: [] }
 
@@ -86,6 +89,15 @@ export class TestWatcher {
   /** Whether there is a verdict, and it is not about the code as it is now. */
   get isOutdated(): boolean {
     return this.state.verdict !== undefined && this.state.status.kind !== "tested"
+  }
+
+  /**
+   * The step that a project's work was at when it was last tested. It is stored with the work, because after a reload
+   * there is no verdict until the tests have run, and none at all while the code does not load.
+   */
+  stepIn(stage: Stage): Step | undefined {
+    const steps = stepsOf(stage)
+    return steps.find(({ number }) => number === this.#work.text(stepPath(stage))) ?? steps[0]
   }
 
   /** Starts over with another project. */
@@ -156,7 +168,7 @@ export class TestWatcher {
       const verdict = await this.#runner.run({ kind: "watch", project: this.#stage.n }, (progress) => {
         if (progress.kind === "running") setIfCurrent({ status: progress })
       })
-      if (verdict) setIfCurrent(this.#changesFor(verdict, code))
+      if (verdict && version === this.#version) this.#accept(verdict, code)
     } catch (error) {
       setIfCurrent({ status: { kind: "stopped", message: messageOf(error) } })
     } finally {
@@ -166,12 +178,19 @@ export class TestWatcher {
     await this.listTypeProblems()
   }
 
-  #changesFor(verdict: Verdict, testedCode: Texts): Partial<TestsState> {
+  #accept(verdict: Verdict, testedCode: Texts): void {
     const { failure, doneProjects, printed } = verdict
-    if (failure?.doesNotLoad) return { status: toLoadError(failure), ...(printed.length > 0 && { printed }) }
+    if (failure?.doesNotLoad) {
+      this.#set({ status: toLoadError(failure), ...(printed.length > 0 && { printed }) })
+      return
+    }
+
+    // A lesson's last step may have no tests of its own, so that is where one reads on when they all pass.
+    const step = verdict.isDone ? stepsOf(this.#stage).at(-1)?.number : verdict.step
+    if (step !== undefined) this.#work.write(stepPath(this.#stage), step)
 
     const openHints = this.state.openHints.filter((hint) => isStillOfUse(hint, verdict))
-    return { status: { kind: "tested" }, verdict, testedCode, doneProjects, printed, openHints }
+    this.#set({ status: { kind: "tested" }, verdict, testedCode, doneProjects, printed, openHints })
   }
 
   /** Adds the project's type errors to the verdict, unless that is out of date. */

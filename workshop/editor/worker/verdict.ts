@@ -5,7 +5,7 @@ import { inGroups } from "../../cli/report/list.ts"
 import { formatSummary, hasRunForLab } from "../../cli/report/report.ts"
 import type { RunRecord } from "../../test-runner/run-record.ts"
 import { describeFindings, firstFailure } from "../../cli/report/summary.ts"
-import { hintsFor } from "../../course/page-order.ts"
+import { firstRuleOfStep, hintsFor } from "../../course/page-order.ts"
 import { groupOf, isOptional } from "../../course/required.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
 import { prefer } from "../../lib/prefer.ts"
@@ -40,6 +40,7 @@ export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: read
     groups,
     failure: first && !isUndecided(first.failure) ? describeFailure(record, first, spoilers) : undefined,
     undecided: firstUndecided(record),
+    step: first && firstRuleOfStep(readSpec(outcome.stage), first)?.numberedStep,
     isDone: passes(outcome),
     doneProjects: editorStages.filter(isDone).map(({ n }) => n),
     notes: [...whoseCode, ...describeFindings(record)],

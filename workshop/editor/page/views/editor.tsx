@@ -59,7 +59,8 @@ export function Editor({ session }: SessionProps) {
 /** Somebody who clicks "Show hint" wants to go on typing, and their next space must not press that button again. */
 function keepFocusInCode(event: MouseEvent): void {
   const isOnControl =
-    event.target instanceof Element && event.target.closest("#results :is(button, summary), .fold-buttons")
+    event.target instanceof Element &&
+    event.target.closest("#results :is(button, summary), #step button, .fold-buttons")
   if (isOnControl && document.activeElement?.matches(".cm-content")) event.preventDefault()
 }
 
