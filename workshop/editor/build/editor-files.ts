@@ -1,6 +1,7 @@
 /** Builds the folder `editor/` of the website, in which a visitor writes projects 3 to 7 with nothing installed. */
 import { join } from "node:path"
 import { readBytes, readText } from "#host/files"
+import { firstStepPassage } from "../../course/spec.ts"
 import { anchorOf } from "../../pages/book/markdown.ts"
 import { cloneCommands } from "../../pages/book/repository.ts"
 import { hashFiles, inFolder, type Files } from "../../lib/files.ts"
@@ -25,6 +26,8 @@ export interface EditorData {
   readonly skeletons: Texts
   /** The headings of each page, so that a message about a line of a lesson can lead to its section. */
   readonly headings: Readonly<Record<string, readonly Heading[]>>
+  /** The sentence with which a lesson's first step begins, as Markdown, by the path of the page in the book. */
+  readonly firstInstructions: Texts
   /**
    * The folder of the workers' scripts. Its name is a hash of their contents, so a page that has stayed open during a
    * release never talks to a worker of another version.
@@ -66,6 +69,7 @@ export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">):
   const data: EditorData = {
     skeletons: { ...editorSkeletons(), ...editorExamples() },
     headings: Object.fromEntries(Object.entries(editorPages()).map(([path, text]) => [path, headingsOf(text)])),
+    firstInstructions: firstInstructions(),
     workerFolder: hashFiles(workers).slice(0, 12),
     sizes: Object.fromEntries([...workers].map(([name, content]) => [name, Buffer.byteLength(content)])),
     framedPages: [labPath, gamePath, ...lessons],
@@ -76,6 +80,18 @@ export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">):
 
   const page = await pageFiles(editorPage, data)
   return inFolder("editor", [...page, ...inFolder(data.workerFolder, workers)])
+}
+
+function firstInstructions(): Texts {
+  const instructions = Object.entries(editorPages()).flatMap(([path, text]) => {
+    const [sentence] =
+      firstStepPassage
+        .exec(text)?.[1]
+        ?.trim()
+        .split(/(?<=\.)\s/) ?? []
+    return sentence === undefined ? [] : [[pageOfDocument(path), sentence] as const]
+  })
+  return Object.fromEntries(instructions)
 }
 
 function headingsOf(markdown: string): readonly Heading[] {

@@ -2,7 +2,7 @@
 import { render } from "preact"
 import { clearPage } from "../../pages/shared/page/common.ts"
 import { firstStage } from "../projects.ts"
-import { adoptLesson } from "./adopt-lesson.ts"
+import { adoptLesson } from "./adopt-lesson.tsx"
 import { handleKeyAnywhere } from "./code/keys.ts"
 import { EditorSession, type HistoryEntry } from "./editor-session.ts"
 import { keepLinksInEditor } from "./frame-links.ts"

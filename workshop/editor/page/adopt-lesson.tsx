@@ -2,6 +2,8 @@
  * Adapts a page of the book that is shown beside the code. Its commands become buttons, so a lesson has one text,
  * whether or not its reader has a terminal.
  */
+import { render } from "preact"
+import { Prose } from "../../pages/shared/prose.tsx"
 import { describeAction, describeCommand } from "../command-names.ts"
 import { looksLikeCommand, parseCommand, type Command } from "../commands.ts"
 import { lessonStageOf } from "../projects.ts"
@@ -10,10 +12,9 @@ import { bookmarkPath, type EditorSession } from "./editor-session.ts"
 import { pathOf, siteRoot } from "./loading/frames.ts"
 import { keepReadingPosition } from "./reading-position.ts"
 
-/** This takes the place of the page's link to the editor. */
-const howToRead = "Here, your code is saved and tested as you type. A button with a ▶ runs one of the course's tools."
-
 const prompt = "$ "
+
+const bookPathOf = (page: Document): string => pathOf(page.location.href.slice(siteRoot.length))
 
 export function adoptLesson(page: Document, session: EditorSession): void {
   const content = page.querySelector<HTMLElement>(".vp-doc")
@@ -21,7 +22,7 @@ export function adoptLesson(page: Document, session: EditorSession): void {
   content.dataset["adopted"] = "true"
 
   page.head.append(Object.assign(page.createElement("style"), { textContent: data.lessonStyles }))
-  content.querySelector(".editor-link")?.replaceChildren(howToRead)
+  replaceEditorLink(page)
 
   for (const block of content.querySelectorAll("div.language-console")) adoptCommandBlock(block, session)
   for (const code of content.querySelectorAll(":not(pre) > code")) adoptInlineCommand(code, session)
@@ -32,9 +33,29 @@ export function adoptLesson(page: Document, session: EditorSession): void {
   keepReadingPosition(page)
 }
 
+/** A lesson opens with its story, so its first instruction is far below. The link's place is right under the title. */
+function replaceEditorLink(page: Document): void {
+  const link = page.querySelector(".editor-link")
+  if (!link) return
+
+  const instruction = data.firstInstructions[bookPathOf(page)]
+  link.replaceChildren()
+  render(
+    <>
+      {instruction !== undefined && (
+        <span class="first-task">
+          <b>Your first task, which step 1 explains:</b> <Prose text={instruction} />
+        </span>
+      )}
+      Your code is saved and tested as you type. A button with a ▶ runs one of the course's tools.
+    </>,
+    link,
+  )
+}
+
 /** Remembers the section that the student is reading, so that the lesson opens there next time. */
 function saveBookmark(page: Document, { work, state }: EditorSession): void {
-  const path = pathOf(page.location.href.slice(siteRoot.length))
+  const path = bookPathOf(page)
   const stage = lessonStageOf(path)
   if (!stage || path !== pathOf(state.lesson.address)) return
 
