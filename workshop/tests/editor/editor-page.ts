@@ -1,7 +1,9 @@
 /** Drives the editor's page as a student would. */
 import type { BrowserContext, FrameLocator, Page } from "playwright-core"
+import { expect } from "vitest"
 import type { WorkerFile } from "../../editor/build/editor-files.ts"
 import type { Texts } from "../../editor/protocol.ts"
+import { hangTimeoutMs } from "../helpers/clone.ts"
 
 /**
  * Makes the download of one of the editor's files last forever, which saves seconds in a test that does not need it.
@@ -11,6 +13,9 @@ import type { Texts } from "../../editor/protocol.ts"
 export async function withhold(visitor: BrowserContext | Page, file: WorkerFile): Promise<void> {
   await visitor.route(`**/${file}`, () => undefined)
 }
+
+/** Enough for the bar above the lesson, and the room that the book leaves above a heading. */
+const barAndMarginPixels = 100
 
 export class EditorPage {
   readonly page: Page
@@ -74,6 +79,26 @@ export class EditorPage {
   /** Waits until the page has found a reason not to test the code, and returns it. */
   async errorLine(): Promise<string> {
     return await this.page.locator(".error-line").innerText()
+  }
+
+  /** What the bar above the lesson says. */
+  async step(): Promise<string> {
+    return await this.page.locator("#step").innerText()
+  }
+
+  /** Clicks the bar above the lesson, and waits until this heading is right below it. */
+  async goToStep(heading: string): Promise<void> {
+    await this.page.locator("#step button").click()
+
+    const bar = (await this.page.locator("#step").boundingBox()) ?? expect.fail("the bar is hidden")
+    const distanceFromBar = async () => Math.abs((await this.positionOf(heading)) - bar.y)
+    await expect.poll(distanceFromBar, { timeout: hangTimeoutMs }).toBeLessThan(barAndMarginPixels)
+  }
+
+  /** How far down the window a heading of the lesson is. That changes if the lesson scrolls, or if its frame moves. */
+  async positionOf(heading: string): Promise<number> {
+    const box = await this.frame("The lesson").getByRole("heading", { name: heading }).boundingBox()
+    return box?.y ?? expect.fail("the lesson is hidden")
   }
 
   /** Runs one of the lesson's commands, and returns what it has printed. */

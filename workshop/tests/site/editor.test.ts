@@ -9,9 +9,9 @@ import { countedCopies } from "../../pages/shared/board/highlights.ts"
 import { EditorPage, withhold } from "../editor/editor-page.ts"
 import { atExperiment, finishedLog, logFile, withLine } from "../editor/student-work.ts"
 import { siteWithVisitors } from "../editor/visitors.ts"
-import { browserTest, outOfSightScript } from "../helpers/browser.ts"
+import { browserTest, outOfSightScript, phone } from "../helpers/browser.ts"
 import { SharedClone } from "../helpers/clone.ts"
-import { writtenByStudent } from "../helpers/student-work.ts"
+import { studentFile, writtenByStudent } from "../helpers/student-work.ts"
 import { inOrder, lineNumberOf } from "../helpers/text.ts"
 
 const { site, newVisitor } = await siteWithVisitors()
@@ -25,6 +25,12 @@ const blockedStorageScript = `for (const name of ["localStorage", "sessionStorag
   Object.defineProperty(window, name, { get() { throw new DOMException("denied", "SecurityError") } })
 }`
 
+async function expectFirstTaskInSight(editor: EditorPage, task: RegExp): Promise<void> {
+  const lesson = editor.frame("The lesson")
+  expect(await lesson.locator(".first-task").innerText()).toMatch(task)
+  expect(await lesson.locator("body").evaluate(outOfSightScript(".first-task"))).toEqual([])
+}
+
 browserTest("a visitor goes from the front page to a finished project, and needs no network on the way", async () => {
   const page = await (await newVisitor()).newPage()
   await page.goto(site)
@@ -34,10 +40,16 @@ browserTest("a visitor goes from the front page to a finished project, and needs
   expect(await editor.verdict()).toMatch(/^0 of \d+[^]*4a\.1[^]*lastIndex[^]*rule 1/)
   await editor.waitUntilLoaded()
   await page.context().setOffline(true)
+  await expectFirstTaskInSight(editor, /write lastIndex and lastTerm.*entry\.$/)
+
+  await editor.goToStep("Step 1")
+  const readingAt = await editor.positionOf("Step 1")
 
   // The rule stays hidden until the student says that they have done the experiment.
   await editor.write(firstAttempt)
   expect(await editor.verdict()).not.toMatch(/rule \d/)
+  expect(await editor.step()).toContain("Step 5 of 7")
+  expect(await editor.positionOf("Step 1")).toBe(readingAt)
   expect(await editor.runCommand("Run search")).toContain(countedCopies)
   expect(await editor.output()).toMatch(/^✘ (?![^]*npx)/)
   expect(await page.evaluate(outOfSightScript("#output :is(.heading, .problem)"))).toEqual([])
@@ -69,6 +81,8 @@ browserTest("a visitor goes from the front page to a finished project, and needs
     .waitFor()
 
   await editor.press("Lesson")
+  expect(await editor.step()).toMatch(/passed[^]*Step 7 of 7/)
+
   const level = findLevel("late-post")
   await editor.frame("The lesson").getByRole("button", { name: "Game: late post" }).click()
   await editor.frame("The game").locator(".board").waitFor()
@@ -84,6 +98,26 @@ browserTest("a visitor goes from the front page to a finished project, and needs
   await editor.frame("The lesson").getByRole("button", { name: "Lab: lost entry" }).click()
   await editor.frame("The lab").getByRole("button", { name: "A lost message is resent" }).first().waitFor()
   expect(await editor.verdict()).toContain("5a.1")
+})
+
+browserTest("on a phone, the step leads to another page, and outlasts broken code and a reload", async () => {
+  const visitor = await newVisitor({ viewport: phone })
+  await withhold(visitor, "types-worker.js")
+  const editor = await EditorPage.open(visitor, `${site}editor/#3`)
+  await expectFirstTaskInSight(editor, /write isMajority/)
+
+  await editor.press("Code")
+  await editor.write(studentFile("projects/03-planning/node.ts"))
+  expect(await editor.verdict()).toContain("3b.1")
+
+  await editor.write("if (")
+  await editor.errorLine()
+  await editor.page.reload()
+  await editor.errorLine()
+
+  await editor.press("Lesson")
+  expect(await editor.step()).toContain("Step 2 of 5")
+  await editor.goToStep("Step 2: Answer a question")
 })
 
 browserTest(
@@ -210,6 +244,35 @@ describe("work is never lost", () => {
 
     await first.page.getByText(/1 file .*raft-work\.tar/).waitFor()
     await first.waitForCode("from the clone")
+  })
+
+  browserTest("a second tab takes the history of only the file that it changes, and moves no lesson", async () => {
+    const visitor = await newVisitor()
+    await withhold(visitor, "worker.js")
+    const first = await EditorPage.open(visitor, `${site}editor/#6`)
+    const undo = () => first.page.locator(".cm-content").press("ControlOrMeta+z")
+
+    await first.write("// the commitment")
+    await first.press("service.ts")
+    await first.write("// the service")
+    await first.goToStep("Step 1")
+    const readingAt = await first.positionOf("Step 1")
+
+    // Besides the code, the second tab stores a bookmark and the position of a splitter.
+    const second = await EditorPage.open(visitor, `${site}editor/#6`)
+    await second.frame("The lesson").getByRole("heading", { name: "Traps" }).click()
+    await second.page.getByRole("separator", { name: /^Resize the lesson/ }).press("ArrowLeft")
+    await second.write("// from the second tab")
+
+    await first.press("commitment.ts")
+    await first.waitForCode("from the second tab")
+    await undo()
+    expect(await first.page.locator(".cm-content").innerText()).toBe("// from the second tab")
+    expect(await first.positionOf("Step 1")).toBe(readingAt)
+
+    await first.press("service.ts")
+    await undo()
+    expect(await first.page.locator(".cm-content").innerText()).toMatch(/^import /)
   })
 
   browserTest("dictating two lines at the end of a long file changes nothing else", async () => {
