@@ -12,7 +12,7 @@ export function sectionAt({ file, line = 1 }: Location): Heading | undefined {
   return data.headings[file]?.findLast((heading) => heading.line <= line)
 }
 
-/** A numbered step of a lesson. `file` and `line` say where its heading is. */
+/** A numbered step of a lesson. `file` and `line` say where it begins. */
 export interface Step extends Required<Location> {
   readonly number: string
   readonly title: string
@@ -23,9 +23,13 @@ export function stepsOf(stage: Stage): readonly Step[] {
   const pages = Object.entries(data.headings).filter(([file]) => lessonStageOf(pageOfDocument(file)) === stage)
 
   const steps = pages.flatMap(([file, headings]) =>
-    headings.flatMap((heading) => {
+    headings.flatMap((heading, i) => {
       const [, number, title] = /^Step (\d+): (.*)/.exec(heading.title) ?? []
-      return number && title ? [{ number, title, file, line: heading.line }] : []
+      if (!number || !title) return []
+
+      // A page that begins in the middle of a lesson opens with what its first step needs.
+      const opensPage = i === 1 && number !== "1"
+      return [{ number, title, file, line: opensPage ? 1 : heading.line }]
     }),
   )
   return steps.toSorted((a, b) => Number(a.number) - Number(b.number))

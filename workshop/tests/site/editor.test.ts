@@ -117,7 +117,7 @@ browserTest("on a phone, the step leads to another page, and outlasts broken cod
 
   await editor.press("Lesson")
   expect(await editor.step()).toContain("Step 2 of 5")
-  await editor.goToStep("Step 2: Answer a question")
+  await editor.goToStep("The roll call")
 })
 
 browserTest(
