@@ -29,7 +29,7 @@ function splitIntoWords(text: string): string[] {
 function keepKeyword(word: string): string | null {
   const common = ` a about an and any are as at be been between but by can cannot could d did difference do does doesn
     don for from had happen happens has have how i if in is isn it its just ll m me mean means much my need needed not
-    of on or s should so t than that the their then there this to use ve was we were what when where which who why will
+    of on only or s should so t than that the their then there this to use ve was we were what when where which who why will
     with won work works would you your `.replace(/\s+/g, " ")
 
   const keyword = word.toLowerCase()

@@ -3,6 +3,9 @@
  * "Previous" and "Next". `npm run tidy` fails if a document is missing here. A kit has the same list, and its book
  * leaves out the pages that the kit lacks.
  */
+import { capstone } from "../../course/capstone.ts"
+import { reviewsFolder } from "../../course/reviews.ts"
+import { electionStage, folder, stages, type Stage } from "../../course/stages.ts"
 
 export interface Entry {
   /** The entry's text in the sidebar. */
@@ -31,98 +34,47 @@ export interface Sidebar {
 const page = (label: string, path: string, ...below: Entry[]): Entry => ({ label, path, isAside: false, below })
 const aside = (label: string, path: string): Entry => ({ label, path, isAside: true, below: [] })
 
-const projects = [
-  page(
-    "1. Key-value server",
-    "projects/01-kv-server/README.md",
-    aside("Hints", "projects/01-kv-server/HINTS.md"),
-    aside("Optional: the protocol", "projects/01-kv-server/optional.md"),
-    aside("Review, with answers", "solutions/reviews/01-kv-server.md"),
-  ),
-  page(
-    "2. Traffic light",
-    "projects/02-traffic-light/README.md",
-    aside("Hints", "projects/02-traffic-light/HINTS.md"),
+/** The pages between a project's hints and its review, by the project's number. */
+const pagesOfProjects: Readonly<Record<number, readonly Entry[]>> = {
+  1: [aside("Optional: the protocol", "projects/01-kv-server/optional.md")],
+  2: [
     aside("Optional: a model checker", "projects/02-traffic-light/optional.md"),
     aside("Optional: TLA+", "docs/tla/README.md"),
-    aside("Review, with answers", "solutions/reviews/02-traffic-light.md"),
-  ),
-  page(
-    "3. Planning",
-    "projects/03-planning/README.md",
+  ],
+  3: [
     aside("Steps 2 to 4: the roll call", "projects/03-planning/roll-call.md"),
     aside("Step 5: your plan", "projects/03-planning/PLAN.md"),
-    aside("Hints", "projects/03-planning/HINTS.md"),
     aside("How a server is written", "docs/learn/how-a-server-is-written.md"),
     aside("Optional: the network", "projects/03-planning/optional.md"),
     aside("Our answers for the plan", "solutions/03-planning/PLAN.md"),
-    aside("Review, with answers", "solutions/reviews/03-planning.md"),
-  ),
-  page(
-    "4. The log",
-    "projects/04-the-log/README.md",
-    aside("Hints", "projects/04-the-log/HINTS.md"),
+  ],
+  4: [
     aside("Exercise: Figure 7", "docs/learn/exercises/figure-7.md"),
     aside("Exercise: five messages", "docs/learn/exercises/five-messages.md"),
-    aside("Review, with answers", "solutions/reviews/04-the-log.md"),
-  ),
-  page(
-    "5. Log replication",
-    "projects/05-log-replication/README.md",
-    aside("Hints", "projects/05-log-replication/HINTS.md"),
-    aside("Exercise: what to send", "docs/learn/exercises/next-index.md"),
-    aside("Review, with answers", "solutions/reviews/05-log-replication.md"),
-  ),
-  page(
-    "6. Consensus",
-    "projects/06-consensus/README.md",
-    aside("Hints", "projects/06-consensus/HINTS.md"),
-    aside("Review, with answers", "solutions/reviews/06-consensus.md"),
-  ),
-  page(
-    "7. Leader election",
-    "projects/07-leader-election/README.md",
-    aside("Hints", "projects/07-leader-election/HINTS.md"),
+  ],
+  5: [aside("Exercise: what to send", "docs/learn/exercises/next-index.md")],
+  7: [
     aside("Exercise: votes", "docs/learn/exercises/votes.md"),
     aside("Exercise: edge cases", "projects/07-leader-election/edge-cases.md"),
     aside("Exercise: schedules", "docs/learn/exercises/find-the-schedule.md"),
     aside("Optional: your own server", "projects/07-leader-election/own-server.md"),
     aside("Optional: Raft in TLA+", "docs/tla/raft.md"),
-    aside("Review, with answers", "solutions/reviews/07-leader-election.md"),
-  ),
-  page(
-    "Capstone: your own Raft",
-    "docs/test-your-raft/design-your-own.md",
-    aside("Review, with answers", "solutions/reviews/my-raft.md"),
-  ),
-  page(
-    "8. Testing",
-    "projects/08-testing/README.md",
-    aside("Hints", "projects/08-testing/HINTS.md"),
+  ],
+  8: [
     aside("Ways to get Raft wrong", "projects/08-testing/CATALOGUE.md"),
     aside("Optional: more tools", "projects/08-testing/optional.md"),
-    aside("Review, with answers", "solutions/reviews/08-testing.md"),
-  ),
-  page(
-    "9. Simulation",
-    "projects/09-simulation/README.md",
+  ],
+  9: [
     aside("Step 6: the hunt", "projects/09-simulation/hunt.md"),
-    aside("Hints", "projects/09-simulation/HINTS.md"),
     aside("Optional: the rest", "projects/09-simulation/optional.md"),
-  ),
-  page(
-    "10. The system",
-    "projects/10-the-system/README.md",
+  ],
+  10: [
     page("Steps 4 to 7: a cluster", "projects/10-the-system/cluster.md"),
-    aside("Hints", "projects/10-the-system/HINTS.md"),
     aside("The provided files", "projects/10-the-system/given/README.md"),
     aside("Optional: a lock service", "projects/10-the-system/lock-service.md"),
     aside("Optional: the rest", "projects/10-the-system/optional.md"),
-    aside("Review, with answers", "solutions/reviews/10-the-system.md"),
-  ),
-  page(
-    "11. The rest of Raft",
-    "projects/11-the-rest-of-raft/README.md",
+  ],
+  11: [
     page("1. The disk", "projects/11-the-rest-of-raft/1-disk.md"),
     page("2. Fast backtracking", "projects/11-the-rest-of-raft/2-backtracking.md"),
     page("3. Snapshots", "projects/11-the-rest-of-raft/3-snapshots.md"),
@@ -131,17 +83,29 @@ const projects = [
     page("6. Pre-vote and transfer", "projects/11-the-rest-of-raft/6-prevote.md"),
     page("7. Flow control", "projects/11-the-rest-of-raft/7-flow.md"),
     page("8. All together", "projects/11-the-rest-of-raft/8-together.md"),
-    aside("Hints", "projects/11-the-rest-of-raft/HINTS.md"),
     aside("The provided files", "projects/11-the-rest-of-raft/given/README.md"),
-  ),
-]
+  ],
+}
+
+const review = (path: string): Entry => aside("Review, with answers", path)
+
+function project(stage: Stage): Entry {
+  const own = folder("projects", stage)
+  const below = [aside("Hints", `${own}/HINTS.md`), ...(pagesOfProjects[stage.n] ?? [])]
+
+  const hasReview = stage.days.length > 0
+  if (hasReview) below.push(review(`${reviewsFolder}/${stage.name}.md`))
+  return page(`${stage.n}. ${stage.title}`, `${own}/README.md`, ...below)
+}
 
 export const course: Section = {
   title: "The course",
   entries: [
     page("Raft in twenty minutes", "docs/learn/introduction.md"),
     page("Getting started", "docs/learn/README.md"),
-    ...projects,
+    ...stages.slice(0, electionStage.n).map(project),
+    page("Optional: the capstone", capstone.page, review(capstone.review)),
+    ...stages.slice(electionStage.n).map(project),
     page("After the course", "docs/learn/after.md"),
   ],
 }
@@ -171,12 +135,12 @@ const forStudents: Sidebar = {
         page("The lab", "docs/learn/lab.md"),
         page("Writing your own tests", "docs/learn/own-tests.md"),
         page("Running a suite with Vitest", "docs/learn/vitest.md"),
-        page("Writing Raft in your browser", "docs/learn/browser.md"),
+        page("Write Raft in your browser", "docs/learn/browser.md"),
         page("Using Python or Go", "docs/learn/languages.md"),
-        page("Being graded in a class", "docs/learn/in-a-course.md"),
+        page("Taking a course", "docs/learn/in-a-course.md"),
         page("Taking your work with you", "docs/learn/export.md"),
         page(
-          "Testing any other Raft",
+          "Test your Raft",
           "docs/test-your-raft/README.md",
           page("The adapter's protocol", "docs/test-your-raft/protocol.md"),
           page("Reading the verdict", "docs/test-your-raft/verdict.md"),
@@ -192,10 +156,10 @@ const forStudents: Sidebar = {
         page("A map from the paper", "docs/reference/paper.md"),
         page("What a pass means", "docs/reference/what-a-pass-means.md"),
         page("Running a cluster", "docs/reference/operating.md"),
-        page("A project's files", "projects/README.md"),
+        page("The projects' files", "projects/README.md"),
         aside("The reference solutions", "solutions/README.md"),
         page("How Python and Go are called", "docs/reference/language-protocol.md"),
-        page("What we leave out", "docs/reference/non-goals.md"),
+        page("What we do not do", "docs/reference/non-goals.md"),
         page("Changelog", "CHANGELOG.md", aside("Upgrading from 6.0.0", "docs/upgrading.md")),
       ],
     },
@@ -221,7 +185,7 @@ const forInstructors: Sidebar = {
         page("How submissions are isolated", "docs/teach/isolation.md"),
         page("Grading on many machines", "docs/teach/large-classes.md"),
         page("An exam on paper", "docs/teach/exam.md"),
-        page("Publishing the website", "docs/teach/website.md"),
+        page("Publish the website", "docs/teach/website.md"),
       ],
     },
     {
@@ -244,7 +208,7 @@ const forContributors: Sidebar = {
       entries: [
         page("Where to begin", "CONTRIBUTING.md"),
         page("How a project is built", "docs/contributing/projects.md"),
-        page("Writing a suite's tests", "docs/contributing/writing-tests.md"),
+        page("Writing tests", "docs/contributing/writing-tests.md"),
         page("The tools and the documents", "docs/contributing/tools.md"),
         page("One test run, step by step", "docs/contributing/one-test-run.md"),
         page("Testing the repository", "docs/contributing/testing.md"),
