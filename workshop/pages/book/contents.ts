@@ -42,9 +42,8 @@ const pagesOfProjects: Readonly<Record<number, readonly Entry[]>> = {
     aside("Optional: TLA+", "docs/tla/README.md"),
   ],
   3: [
-    aside("Steps 2 to 4: the roll call", "projects/03-planning/roll-call.md"),
+    page("Steps 2 to 4: the roll call", "projects/03-planning/roll-call.md"),
     aside("Step 5: your plan", "projects/03-planning/PLAN.md"),
-    aside("How a server is written", "docs/learn/how-a-server-is-written.md"),
     aside("Optional: the network", "projects/03-planning/optional.md"),
     aside("Our answers for the plan", "solutions/03-planning/PLAN.md"),
   ],
@@ -52,7 +51,10 @@ const pagesOfProjects: Readonly<Record<number, readonly Entry[]>> = {
     aside("Exercise: Figure 7", "docs/learn/exercises/figure-7.md"),
     aside("Exercise: five messages", "docs/learn/exercises/five-messages.md"),
   ],
-  5: [aside("Exercise: what to send", "docs/learn/exercises/next-index.md")],
+  5: [
+    aside("How a server is written", "docs/learn/how-a-server-is-written.md"),
+    aside("Exercise: what to send", "docs/learn/exercises/next-index.md"),
+  ],
   7: [
     aside("Exercise: votes", "docs/learn/exercises/votes.md"),
     aside("Exercise: edge cases", "projects/07-leader-election/edge-cases.md"),
@@ -65,7 +67,7 @@ const pagesOfProjects: Readonly<Record<number, readonly Entry[]>> = {
     aside("Optional: more tools", "projects/08-testing/optional.md"),
   ],
   9: [
-    aside("Step 6: the hunt", "projects/09-simulation/hunt.md"),
+    page("Step 6: the hunt", "projects/09-simulation/hunt.md"),
     aside("Optional: the rest", "projects/09-simulation/optional.md"),
   ],
   10: [
@@ -118,7 +120,7 @@ const forStudents: Sidebar = {
     {
       title: "Five days, or evenings",
       entries: [
-        page("The week before", "docs/learn/days/README.md"),
+        page("Overview and preparation", "docs/learn/days/README.md"),
         page("Day 0: projects 1 and 2", "docs/learn/days/day-0.md"),
         page("Day 1: projects 3 and 4", "docs/learn/days/day-1.md"),
         page("Day 2: projects 5 and 6", "docs/learn/days/day-2.md"),

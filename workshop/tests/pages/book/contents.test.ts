@@ -18,9 +18,9 @@ test("Next never leads to hints, answers, an exercise or an optional page", () =
 })
 
 test.for([
-  ["projects/04-the-log/README.md", "/projects/03-planning/", "/projects/05-log-replication/"],
-  ["projects/10-the-system/README.md", "/projects/09-simulation/", "/projects/10-the-system/cluster.md"],
-  ["projects/04-the-log/HINTS.md", "/projects/04-the-log/", undefined],
+  ["projects/04-the-log/README.md", "/projects/03-planning/roll-call.md", "/projects/05-log-replication/"],
+  ["projects/10-the-system/README.md", "/projects/09-simulation/hunt.md", "/projects/10-the-system/cluster.md"],
+  ["projects/04-the-log/HINTS.md", undefined, "/projects/04-the-log/"],
   ["solutions/reviews/04-the-log.md", "/projects/04-the-log/", "/projects/05-log-replication/"],
   ["docs/learn/after.md", "/projects/11-the-rest-of-raft/8-together.md", undefined],
   ["docs/adr/0016-use-the-fields-terms.md", undefined, undefined],
