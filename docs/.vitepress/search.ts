@@ -12,11 +12,12 @@ const notSearched = /HINTS\.md$|^solutions\/.*\/|^docs\/teach\/days\/slides\//
  * @param address  the address of a section, such as `docs/learn/introduction.html#terms`
  */
 function weightOfPage(address: string): number {
-  const forMaintainers = /CHANGELOG|CONTRIBUTING|upgrading|docs\/(adr|contributing)\//
+  const history = /CHANGELOG|upgrading|docs\/adr\//
   const lists = /CATALOGUE|docs\/reference\/paper|docs\/teach\/days\//
+  const forContributors = /CONTRIBUTING|docs\/contributing\//
 
-  if (forMaintainers.test(address)) return 0.15
-  return lists.test(address) ? 0.3 : 1
+  if (history.test(address)) return 0.1
+  return lists.test(address) || forContributors.test(address) ? 0.3 : 1
 }
 
 /** "Figure 8" is one word. As two, it would match every page of project 8 that mentions any figure. */
