@@ -1,7 +1,7 @@
 /** Builds the folder `editor/` of the website, in which a visitor writes projects 3 to 7 with nothing installed. */
 import { join } from "node:path"
 import { readBytes, readText } from "#host/files"
-import { firstStepPassage } from "../../course/spec.ts"
+import { firstStepOf } from "../../course/spec.ts"
 import { anchorOf } from "../../pages/book/markdown.ts"
 import { cloneCommands } from "../../pages/book/repository.ts"
 import { hashFiles, inFolder, type Files } from "../../lib/files.ts"
@@ -84,12 +84,8 @@ export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">):
 
 function firstInstructions(): Texts {
   const instructions = Object.entries(editorPages()).flatMap(([path, text]) => {
-    const [sentence] =
-      firstStepPassage
-        .exec(text)?.[1]
-        ?.trim()
-        .split(/(?<=\.)\s/) ?? []
-    return sentence === undefined ? [] : [[pageOfDocument(path), sentence] as const]
+    const [sentence = ""] = firstStepOf(text).split(/(?<=\.)\s/)
+    return sentence === "" ? [] : [[pageOfDocument(path), sentence] as const]
   })
   return Object.fromEntries(instructions)
 }

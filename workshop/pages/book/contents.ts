@@ -4,7 +4,8 @@
  * leaves out the pages that the kit lacks.
  */
 import { capstone } from "../../course/capstone.ts"
-import { reviewsFolder } from "../../course/reviews.ts"
+import { reviewOf } from "../../course/reviews.ts"
+import { hintsPath } from "../../course/spec.ts"
 import { electionStage, folder, stages, type Stage } from "../../course/stages.ts"
 
 export interface Entry {
@@ -92,12 +93,12 @@ const pagesOfProjects: Readonly<Record<number, readonly Entry[]>> = {
 const review = (path: string): Entry => aside("Review, with answers", path)
 
 function project(stage: Stage): Entry {
-  const own = folder("projects", stage)
-  const below = [aside("Hints", `${own}/HINTS.md`), ...(pagesOfProjects[stage.n] ?? [])]
+  const below = [aside("Hints", hintsPath(stage)), ...(pagesOfProjects[stage.n] ?? [])]
 
-  const hasReview = stage.days.length > 0
-  if (hasReview) below.push(review(`${reviewsFolder}/${stage.name}.md`))
-  return page(`${stage.n}. ${stage.title}`, `${own}/README.md`, ...below)
+  const reviewPath = reviewOf(stage)
+  if (reviewPath !== undefined) below.push(review(reviewPath))
+
+  return page(`${stage.n}. ${stage.title}`, `${folder("projects", stage)}/README.md`, ...below)
 }
 
 export const course: Section = {

@@ -108,12 +108,13 @@ describe("a kit", () => {
 
   test("has the original skeletons and none of the instructor's work", () => {
     const projects = filesIn("projects", kitFolder)
-    expect(projects.toSorted()).toEqual(Object.keys(skeletons).toSorted())
 
     // A lesson names its review, but cannot link to it before it is released.
-    const withoutReviews = (text = "") => text.split("\n").filter((line) => !line.includes("solutions/reviews"))
-    for (const path of projects) expect(withoutReviews(read(path)), path).toEqual(withoutReviews(skeletons[path]))
-    expect(read("projects/04-the-log/README.md")).toContain("the review of project 4 (in `solutions/reviews`")
+    const reviewLink = /\[([^\]]+)\]\(\.\.\/\.\.\/solutions\/reviews\/[^)]+\)/g
+    const inWords = "$1 (in `solutions/reviews`, once your instructor has released it)"
+    const expected = Object.entries(skeletons).map(([path, text]) => [path, text.replace(reviewLink, inWords)] as const)
+
+    expect(Object.fromEntries(projects.map((path) => [path, read(path)]))).toEqual(Object.fromEntries(expected))
   })
 
   test("contains no line from a solution or a suite", () => {
