@@ -5,7 +5,7 @@
 import type { DefaultTheme } from "vitepress"
 
 /** The pages that give solutions away: hints, reviews, our answers for the plan, and the instructor's slides. */
-const notSearched = /HINTS\.md$|^solutions\/.*\/|^docs\/teach\/days\/slides\//
+const notSearched = /HINTS\.md$|^solutions\/.*\/|^docs\/teach\/slides\//
 
 /**
  * The factor for the score of a page's sections. Some pages mention everything and explain little to a student.

@@ -1,25 +1,25 @@
 /** The command `workshop present`. `teach/slides/` builds the slides that it shows. */
 import { join } from "node:path"
-import { deckNames, slideFiles } from "../slides/build.tsx"
+import { slideFiles } from "../slides/build.tsx"
+import { deckNames, partNames } from "../slides/decks.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, cyan, dim, formatList } from "../../lib/text/style.ts"
+import { bold, cyan, dim } from "../../lib/text/style.ts"
 import { serve } from "../../pages/shared/http-server.ts"
 import { staticLabFiles } from "../../pages/lab/lab-files.ts"
 import { servePage, type PageCommandOptions } from "../../pages/shared/serve-page.ts"
 
-/** `workshop present`: shows a day's slides in the browser until Ctrl-C, or saves them for students. */
+/** `workshop present`: shows a talk or a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(
   deck: string,
   { open, save, ...listenOptions }: PageCommandOptions & { readonly save?: string },
 ): Promise<void> {
-  const name = deck.replace(/^(?:day ?)?0*(\d+)$/i, "day-$1") // "2", "02" and "Day 2" all mean day-2
-  if (!deckNames().includes(name)) {
-    throw new UsageError(`unknown slides "${deck}"; available: ${formatList(deckNames())}`)
-  }
+  const name = standardName(deck)
+  const names = [...deckNames(), ...partNames()]
+  if (!names.includes(name)) throw new UsageError(`unknown slides "${deck}"; available:\n${choices}`)
 
-  const slides = save === undefined ? await slideFiles() : await slideFiles([name], false)
+  const slides = await slideFiles(save === undefined ? names : [name], { hasNotes: save === undefined })
   const files = new Map([...slides, ...(await staticLabFiles())])
   const page = `slides/${name}.html`
 
@@ -35,4 +35,16 @@ export async function present(
     const printAddress = `${address}?view=print`
     return { address, heading: `${bold("Slides")} · ${name}`, help: `${keys} ${cyan(printAddress)}` }
   })
+}
+
+const choices = `  project-1 to project-11            a project's talk
+  project-6-before, project-6-after  one part of such a talk
+  introduction, tla                  the other two talks
+  day-0 to day-4, or 0 to 4          a day of the workshop
+  handouts`
+
+/** "2", "02" and "Day 2" all mean `day-2`, and "Project 06 before" means `project-6-before`. */
+function standardName(deck: string): string {
+  const words = deck.toLowerCase().match(/[a-z]+|[1-9]\d*|0(?!\d)/g) ?? []
+  return words.join("-").replace(/^\d+$/, "day-$&")
 }

@@ -10,7 +10,8 @@ import { inFolder, writeFiles, type Files } from "../../lib/files.ts"
 import { withElapsedTime } from "../../lib/text/output.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { plainFiles } from "../kit/contents.ts"
-import { deckNames, slideFiles } from "../slides/build.tsx"
+import { slideFiles } from "../slides/build.tsx"
+import { deckNames } from "../slides/decks.ts"
 import { previewFiles, withPreview } from "./preview.ts"
 
 interface SiteOptions {
@@ -61,5 +62,5 @@ function studentSources(suites: boolean): Files {
 
 function linkedSlides(): Promise<Files> {
   const sources = [...bookSources().keys()]
-  return slideFiles(deckNames(), true, (path) => pageOf(path, sources))
+  return slideFiles(deckNames(), { hasNotes: true, pageOf: (path) => pageOf(path, sources) })
 }

@@ -10,13 +10,12 @@ import { anchorOf } from "../../pages/book/markdown.ts"
 const foldedAnswer = /^(?<indentation> *)<details><summary>Answer<\/summary>\n(?<answer>[^]*?)<\/details>\n*/gm
 
 /**
- * Replaces each link such as `[Votes](votes.md#the-exercise "include")` with the text below that `##` heading. The
- * section's folded answers go to the end of the speaker notes.
+ * Replaces each link such as `[Votes](votes.md#the-exercise "include")` with the text below that `##` heading.
  * @param folder  the folder of the slide's deck, relative to the root
  * @throws UsageError if the page has no such heading, or the section folds something other than an answer
  */
 export function withIncludedSections(slide: string, folder: string): string {
-  const whole = replaceLinks(slide, ({ source, target, anchor }) => {
+  return replaceLinks(slide, ({ source, target, anchor }) => {
     if (!source.endsWith(' "include")')) return source
 
     const path = posix.join(folder, target)
@@ -24,8 +23,6 @@ export function withIncludedSections(slide: string, folder: string): string {
     requireOnlyAnswersFolded(section, path + anchor)
     return moveLinks(section, posix.dirname(path), folder)
   })
-
-  return moveAnswersToNotes(whole)
 }
 
 function readSection(path: string, anchor: string): string {
@@ -38,7 +35,7 @@ function readSection(path: string, anchor: string): string {
   throw new UsageError(`a slide includes ${path}${anchor}, but that page has no such ## heading: correct the link`)
 }
 
-/** Any other fold would stay on the slide, and be published even without the notes. */
+/** Any other fold would be shown as an answer on a slide, and be printed on a handout. */
 function requireOnlyAnswersFolded(section: string, location: string): void {
   if (!section.replace(foldedAnswer, "").includes("<details")) return
   throw new UsageError(
@@ -56,7 +53,8 @@ function moveLinks(text: string, from: string, to: string): string {
   })
 }
 
-function moveAnswersToNotes(slide: string): string {
+/** Moves the folded answers to the end of the speaker notes, so that a handout can be printed without them. */
+export function withAnswersInNotes(slide: string): string {
   const folded = [...slide.matchAll(foldedAnswer)]
   if (folded.length === 0) return slide
 

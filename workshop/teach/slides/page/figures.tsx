@@ -1,45 +1,93 @@
 /*
- * Draws the figures written as text in a page's `boxes` and `messages` code blocks. A figure appears step by step: in
- * `boxes`, an empty line starts the next step; in `messages`, each line is a step. A log in running text or in a
- * table is written as inline code, `terms 1 1 3`, and is drawn too. A whole cluster is a picture from
- * `docs/assets/pictures/`.
+ * Draws a slide's figure, which is a paragraph of pictures, or is written as text in a `boxes` or `messages` code
+ * block. A figure appears step by step: each picture is a step, and so is each line of `messages`, while in `boxes`, an
+ * empty line starts the next one. A figure of the same kind in the slide's answer adds further steps.
  *
  *     Events in A give two new states               the step's caption
  *     to visit | B C | from A                       a label, the words in its boxes, and a remark
  *     n1 | A B                                      with a server's name as the label, that server and its log
  *
- *     n1 n2 n3                                      the servers
+ *     n1 n2 n3                                      the servers, which an answer does not name again
  *     n1 -> n2: RequestVote, term 2                 `-x`: the message is lost
  *     n2: votes for n1
  *     n2: terms 1 1 3                               its log
+ *     n1: leads term 1 | n3: leads term 1           several things in one step
+ *
+ * A log in running text or in a table is written as inline code, `terms 1 1 3`, and is drawn too.
  */
 import { render, type VNode } from "preact"
 import { ServerRow } from "../../../pages/shared/board/board.tsx"
 import { columnsFor, drawBadge, drawEntry, labelX } from "../../../pages/shared/board/draw-row.ts"
 import { boxHeight } from "../../../pages/shared/board/shapes.ts"
-import { stepAttributes } from "../steps.ts"
+import type { Figure } from "./steps.ts"
 
-export function drawFigures(parent: ParentNode): void {
-  for (const code of parent.querySelectorAll("pre > code")) {
-    if (!code.parentElement) continue
+/** Replaces the written figure, and its continuation in the answer, with one element. */
+export function drawFigure(slide: HTMLElement): Figure | undefined {
+  const written = [...slide.querySelectorAll(":is(.pictures, pre:has(.boxes, .messages)):not(aside *)")]
+  const [first] = written
+  if (!first) return undefined
 
-    const text = code.textContent.trimEnd()
-    if (code.classList.contains("boxes")) replace(code.parentElement, <Boxes text={text} />)
-    else if (code.classList.contains("messages")) replace(code.parentElement, <Messages text={text} />)
+  const isInAnswer = (block: Element): boolean => block.closest("details") !== null
+  const untilQuestion = written.filter((block) => !isInAnswer(block))
+  const figure = drawAsOne(first, untilQuestion, written.filter(isInAnswer))
+
+  // A figure that only the answer has gets the place that it would have had in the question: below the title.
+  if (isInAnswer(first)) slide.querySelector("h3")?.after(figure.element)
+  else first.before(figure.element)
+
+  for (const block of written) block.remove()
+  return figure
+}
+
+function drawAsOne(first: Element, untilQuestion: readonly Element[], inAnswer: readonly Element[]): Figure {
+  if (first.matches(".pictures")) {
+    const picturesIn = (blocks: readonly Element[]) => blocks.flatMap((block) => [...block.querySelectorAll("svg")])
+    return stackPictures(picturesIn(untilQuestion), picturesIn(inAnswer))
   }
 
+  const isCumulative = first.matches(":has(.messages)")
+  const stepsIn = (blocks: readonly Element[]) =>
+    blocks.flatMap((block) => block.textContent.trim().split(isCumulative ? "\n" : /\n\s*\n/))
+
+  const texts = stepsIn([...untilQuestion, ...inAnswer])
+  const element = toElement(isCumulative ? <Messages lines={texts} /> : <Boxes steps={texts} />)
+
+  const steps = [...element.querySelectorAll(".step")]
+  const stepsInAnswer = steps.splice(Math.max(0, steps.length - stepsIn(inAnswer).length))
+  return { element, steps: { untilQuestion: steps, inAnswer: stepsInAnswer }, isCumulative }
+}
+
+/** A picture that is flatter than this stands above the text, and any other beside it. */
+const flatAspectRatio = 2.1
+
+/** Gives the pictures one view box, so that they appear in the same place and at the same scale. */
+function stackPictures(untilQuestion: readonly SVGSVGElement[], inAnswer: readonly SVGSVGElement[]): Figure {
+  const pictures = [...untilQuestion, ...inAnswer]
+  const width = Math.max(...pictures.map(({ viewBox }) => viewBox.baseVal.width))
+  const height = Math.max(...pictures.map(({ viewBox }) => viewBox.baseVal.height))
+  for (const picture of pictures) picture.setAttribute("viewBox", `0 0 ${width} ${height}`)
+
+  const shape = width / height > flatAspectRatio ? "flat" : "upright"
+  const element = toElement(<div class={`pictures ${shape}`} style={{ "--aspect-ratio": width / height }} />)
+  element.append(...pictures)
+  return { element, steps: { untilQuestion, inAnswer }, isCumulative: false }
+}
+
+export function drawInlineLogs(slide: HTMLElement): void {
   // The speaker view gets the notes without our styles, so a log stays text there.
-  for (const code of parent.querySelectorAll(":not(pre) > code:not(aside *)")) {
+  for (const code of slide.querySelectorAll(":not(pre) > code:not(aside *)")) {
     const terms = termsIn(code.textContent)
-    if (terms) replace(code, <InlineLog terms={terms} />)
+    if (terms) code.replaceWith(toElement(<InlineLog terms={terms} />))
   }
 }
 
 /** A figure is rendered only once, since its elements belong to reveal.js from then on. */
-function replace(element: Element, figure: VNode): void {
-  const rendered = document.createDocumentFragment()
-  render(figure, rendered)
-  element.replaceWith(rendered)
+function toElement(figure: VNode): HTMLElement {
+  const parent = document.createElement("div")
+  render(figure, parent)
+
+  if (!(parent.firstChild instanceof HTMLElement)) throw new Error("a figure must be an HTML element")
+  return parent.firstChild
 }
 
 /** The terms in a text such as `terms 1 1 3`, or `undefined` if the text is something else. */
@@ -61,18 +109,19 @@ function InlineLog({ terms }: { readonly terms: readonly number[] }) {
   const viewBox = `-2 ${-boxHeight / 2 - 2} ${terms.length * entryPitch} ${boxHeight + 4}`
   const label = `entries with the terms ${terms.join(", ")}`
   return (
-    <svg class="inline-log" viewBox={viewBox} role="img" aria-label={label}>
-      <Log terms={terms} />
-    </svg>
+    <span class="inline-log">
+      <svg viewBox={viewBox} role="img" aria-label={label}>
+        <Log terms={terms} />
+      </svg>
+    </span>
   )
 }
 
-function Boxes({ text }: { readonly text: string }) {
-  const parts = text.split(/\n\s*\n/)
-  const steps = parts.map((part, i) => {
-    const [caption = "", ...lines] = part.split("\n")
+function Boxes({ steps }: { readonly steps: readonly string[] }) {
+  const figures = steps.map((step) => {
+    const [caption = "", ...lines] = step.split("\n")
     return (
-      <figure {...stepAttributes(i, parts.length)}>
+      <figure class="step">
         <figcaption>{caption}</figcaption>
         <table>
           <tbody>
@@ -84,7 +133,7 @@ function Boxes({ text }: { readonly text: string }) {
       </figure>
     )
   })
-  return <div class="boxes">{steps}</div>
+  return <div class="boxes">{figures}</div>
 }
 
 function BoxRow({ line }: { readonly line: string }) {
@@ -122,17 +171,19 @@ function Name({ id, x }: { readonly id: string; readonly x: number }) {
 
 // The layout of a `messages` figure, in SVG units.
 const width = 1160
-const top = 58
-const stepHeight = 58
+const top = 54
+
+/** The steps move apart to fill the room above a question and its answer, within these limits. */
+const stepHeights = { min: 46, max: 76, together: 330 }
 
 /** Captures the server, the kind of arrow and the receiver (if it is a message), and the label. */
 const stepLine = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/
 
-function Messages({ text }: { readonly text: string }) {
-  const [head = "", ...lines] = text.split("\n")
+function Messages({ lines: [head = "", ...lines] }: { readonly lines: readonly string[] }) {
   const names = head.split(/\s+/)
   // A lifeline is the vertical line below a server's name, as in a sequence diagram.
-  const lifelineX = (name: string): number => ((names.indexOf(name) + 0.5) * width) / names.length
+  const margin = names.length === 2 ? 180 : 70
+  const lifelineX = (name: string): number => margin + (names.indexOf(name) * (width - 2 * margin)) / (names.length - 1)
 
   /** The outermost servers' labels go on the inner side of their lifelines: 1 is right, -1 left, 0 centred. */
   function beside(name: string): number {
@@ -140,6 +191,7 @@ function Messages({ text }: { readonly text: string }) {
     return name === names.at(-1) ? -1 : 0
   }
 
+  const stepHeight = Math.min(stepHeights.max, Math.max(stepHeights.min, stepHeights.together / lines.length))
   const height = top + lines.length * stepHeight + 10
   const lifelines = names.map((name) => (
     <>
@@ -149,17 +201,13 @@ function Messages({ text }: { readonly text: string }) {
   ))
 
   const steps = lines.map((line, i) => {
-    const y = top + (i + 0.6) * stepHeight
-    const [, from = "", kind, to = "", label = ""] = stepLine.exec(line) ?? []
-    return (
-      <g class={i === 0 ? undefined : "fragment"}>
-        {kind === undefined ? (
-          <LocalEvent x={lifelineX(from)} y={y} side={beside(from)} label={label} />
-        ) : (
-          <Arrow from={lifelineX(from)} to={lifelineX(to)} y={y} isLost={kind === "-x"} label={label} />
-        )}
-      </g>
-    )
+    const y = top + (i + 0.85) * stepHeight
+    const events = line.split(" | ").map((event) => {
+      const [, from = "", kind, to = "", label = ""] = stepLine.exec(event) ?? []
+      if (kind === undefined) return <LocalEvent x={lifelineX(from)} y={y} side={beside(from)} label={label} />
+      return <Arrow from={lifelineX(from)} to={lifelineX(to)} y={y} isLost={kind === "-x"} label={label} />
+    })
+    return <g class="step">{events}</g>
   })
 
   return (
@@ -185,17 +233,17 @@ function LocalEvent({ x, y, side, label }: LocalEventProps) {
   const terms = termsIn(label)
   if (!terms) {
     return (
-      <text x={anchor} y={y + 8} class={`local-event beside${side}`}>
+      <text x={anchor} y={y - 4} class={`local-event beside${side}`}>
         {label}
       </text>
     )
   }
 
-  const scale = 1.3
+  const scale = 1.2
   const logWidth = terms.length * entryPitch * scale
   const left = anchor - (logWidth * (1 - side)) / 2
   return (
-    <g transform={`translate(${left} ${y}) scale(${scale})`}>
+    <g transform={`translate(${left} ${y - 14}) scale(${scale})`}>
       <Log terms={terms} />
     </g>
   )
@@ -223,7 +271,7 @@ function Arrow({ from, to, y, isLost, label }: ArrowProps) {
       ) : (
         <path d={`M${end} ${y}l${-20 * forward} -9v18z`} class="tip" />
       )}
-      <text x={(from + to) / 2} y={y - 14} class="message-text">
+      <text x={(from + to) / 2} y={y - 11} class="message-text">
         {label}
       </text>
     </>

@@ -4,7 +4,8 @@
 import Reveal, { type RevealPlugin } from "reveal.js"
 import Markdown from "reveal.js/plugin/markdown"
 import Notes from "reveal.js/plugin/notes"
-import { drawFigures } from "./figures.tsx"
+import { drawInlineLogs } from "./figures.tsx"
+import { layOut } from "./layout.ts"
 
 const isHandout = document.documentElement.classList.contains("sheets") // printed on A4
 
@@ -14,13 +15,13 @@ const size = isHandout ? { width: 794, height: 1123 } : { width: 1280, height: 7
 /** Our additions to Markdown. This plugin runs after Markdown is parsed and before slides are shown. */
 const extensions: RevealPlugin = {
   id: "workshop",
-  init: () => {
-    const slides = document.querySelector(".slides")
-    if (!slides) return
+  init: (reveal) => {
+    const isPrinted = reveal.getConfig().view === "print"
 
-    drawFigures(slides)
-    for (const slide of slides.querySelectorAll<HTMLElement>("section")) {
+    for (const slide of document.querySelectorAll<HTMLElement>(".slides section")) {
+      drawInlineLogs(slide)
       showScene(slide)
+      if (!isHandout) layOut(slide, isPrinted)
 
       const notes = slide.querySelector("aside.notes")
       if (!notes) continue
