@@ -263,6 +263,9 @@ function Arrow({ from, to, y, isLost, label }: ArrowProps) {
 
   return (
     <>
+      <text x={(from + to) / 2} y={y - 11} class="message-text">
+        {label}
+      </text>
       <path d={`M${from} ${y}H${end - 12 * forward}`} class="arrow" />
       {isLost ? (
         <text x={end} y={y + 13} class="lost">
@@ -271,9 +274,6 @@ function Arrow({ from, to, y, isLost, label }: ArrowProps) {
       ) : (
         <path d={`M${end} ${y}l${-20 * forward} -9v18z`} class="tip" />
       )}
-      <text x={(from + to) / 2} y={y - 11} class="message-text">
-        {label}
-      </text>
     </>
   )
 }
