@@ -170,7 +170,7 @@ const forStudents: Sidebar = {
 }
 
 const teachingDay = (day: number): Entry =>
-  page(`Day ${day}`, `docs/teach/days/day-${day}.md`, aside("Slides", `docs/teach/days/slides/day-${day}.md`))
+  page(`Day ${day}`, `docs/teach/days/day-${day}.md`, aside("Slides", `docs/teach/slides/day-${day}.md`))
 
 const forInstructors: Sidebar = {
   title: "For instructors",
@@ -192,11 +192,23 @@ const forInstructors: Sidebar = {
       ],
     },
     {
+      title: "Lectures",
+      entries: [
+        page(
+          "Giving the talks",
+          "docs/teach/talks.md",
+          aside("Introduction", "docs/teach/slides/introduction.md"),
+          ...stages.map(({ n, title }) => aside(`${n} ${title}`, `docs/teach/slides/project-${n}.md`)),
+          aside("TLA+", "docs/teach/slides/tla.md"),
+        ),
+      ],
+    },
+    {
       title: "Five days in a room",
       entries: [
         page("Planning the workshop", "docs/teach/five-days.md"),
         ...[0, 1, 2, 3, 4].map(teachingDay),
-        page("Handouts", "docs/teach/days/slides/handouts.md"),
+        page("Handouts", "docs/teach/slides/handouts.md"),
       ],
     },
   ],

@@ -6,7 +6,7 @@ import { root } from "../../lib/root.ts"
 import type { Files } from "../../lib/files.ts"
 
 /** The documentation font. */
-const font = join(root, "node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2")
+export const font = join(root, "node_modules/vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2")
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8")
 

@@ -7,7 +7,6 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, cyan, dim } from "../../lib/text/style.ts"
 import { serve } from "../../pages/shared/http-server.ts"
-import { staticLabFiles } from "../../pages/lab/lab-files.ts"
 import { servePage, type PageCommandOptions } from "../../pages/shared/serve-page.ts"
 
 /** `workshop present`: shows a talk or a day's slides in the browser until Ctrl-C, or saves them for students. */
@@ -19,8 +18,7 @@ export async function present(
   const names = [...deckNames(), ...partNames()]
   if (!names.includes(name)) throw new UsageError(`unknown slides "${deck}"; available:\n${choices}`)
 
-  const slides = await slideFiles(save === undefined ? names : [name], { hasNotes: save === undefined })
-  const files = new Map([...slides, ...(await staticLabFiles())])
+  const files = await slideFiles(save === undefined ? names : [name], { hasNotes: save === undefined })
   const page = `slides/${name}.html`
 
   if (save !== undefined) {

@@ -9,6 +9,7 @@ import { decksFolder, slideSeparator, slidesOf, type Slide } from "./decks.ts"
 import { withAnswersInNotes, withIncludedSections } from "./included-sections.ts"
 import { formatDocument } from "../../pages/shared/document.tsx"
 import { InlinePicture } from "../../pages/shared/inline-picture.tsx"
+import { font } from "../../pages/shared/page-files.ts"
 import { isRelative, linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 
 const page = join(root, "workshop/teach/slides/page")
@@ -23,7 +24,7 @@ interface SlideOptions {
   readonly pageOf?: PageOf
 }
 
-/** Builds the files in `slides/`. The pages expect the lab in `../lab`. */
+/** Builds the files in `slides/`, which need nothing outside that folder. */
 export async function slideFiles(names: readonly string[], options: SlideOptions): Promise<Files> {
   const files: Files = new Map(names.map((name) => [`slides/${name}.html`, toPage(name, options)]))
 
@@ -41,6 +42,7 @@ export async function slideFiles(names: readonly string[], options: SlideOptions
     write: false,
   })
   for (const { path, contents } of outputFiles) files.set(`slides/${basename(path)}`, contents)
+  files.set("slides/inter.woff2", readFileSync(font))
 
   return files
 }

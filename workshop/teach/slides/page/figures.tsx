@@ -50,7 +50,10 @@ function drawAsOne(first: Element, untilQuestion: readonly Element[], inAnswer: 
     blocks.flatMap((block) => block.textContent.trim().split(isCumulative ? "\n" : /\n\s*\n/))
 
   const texts = stepsIn([...untilQuestion, ...inAnswer])
-  const element = toElement(isCumulative ? <Messages lines={texts} /> : <Boxes steps={texts} />)
+  const isAboveText = first.matches(":has(~ :is(p, blockquote))")
+  const element = toElement(
+    isCumulative ? <Messages lines={texts} isAboveText={isAboveText} /> : <Boxes steps={texts} />,
+  )
 
   const steps = [...element.querySelectorAll(".step")]
   const stepsInAnswer = steps.splice(Math.max(0, steps.length - stepsIn(inAnswer).length))
@@ -173,13 +176,19 @@ function Name({ id, x }: { readonly id: string; readonly x: number }) {
 const width = 1160
 const top = 54
 
-/** The steps move apart to fill the room above a question and its answer, within these limits. */
-const stepHeights = { min: 46, max: 76, together: 330 }
+/** The steps move apart to fill the room that the slide has for them, within these limits. */
+const stepHeights = { min: 46, max: 76 }
+const roomForSteps = { aboveText: 330, alone: 500 }
 
 /** Captures the server, the kind of arrow and the receiver (if it is a message), and the label. */
 const stepLine = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/
 
-function Messages({ lines: [head = "", ...lines] }: { readonly lines: readonly string[] }) {
+interface MessagesProps {
+  readonly lines: readonly string[]
+  readonly isAboveText: boolean
+}
+
+function Messages({ lines: [head = "", ...lines], isAboveText }: MessagesProps) {
   const names = head.split(/\s+/)
   // A lifeline is the vertical line below a server's name, as in a sequence diagram.
   const margin = names.length === 2 ? 180 : 70
@@ -191,7 +200,8 @@ function Messages({ lines: [head = "", ...lines] }: { readonly lines: readonly s
     return name === names.at(-1) ? -1 : 0
   }
 
-  const stepHeight = Math.min(stepHeights.max, Math.max(stepHeights.min, stepHeights.together / lines.length))
+  const room = isAboveText ? roomForSteps.aboveText : roomForSteps.alone
+  const stepHeight = Math.min(stepHeights.max, Math.max(stepHeights.min, room / lines.length))
   const height = top + lines.length * stepHeight + 10
   const lifelines = names.map((name) => (
     <>
@@ -259,7 +269,7 @@ interface ArrowProps {
 
 function Arrow({ from, to, y, isLost, label }: ArrowProps) {
   const forward = Math.sign(to - from)
-  const end = isLost ? from + (to - from) * 0.6 : to - 3 * forward
+  const end = isLost ? to - 50 * forward : to - 3 * forward
 
   return (
     <>

@@ -1,6 +1,4 @@
-/**
- * The script of a slide deck in the browser. It starts reveal.js, and adds figures, embedded scenes and copy buttons.
- */
+/** The script of a slide deck in the browser. It starts reveal.js, and adds the figures and the copy buttons. */
 import Reveal, { type RevealPlugin } from "reveal.js"
 import Markdown from "reveal.js/plugin/markdown"
 import Notes from "reveal.js/plugin/notes"
@@ -20,7 +18,6 @@ const extensions: RevealPlugin = {
 
     for (const slide of document.querySelectorAll<HTMLElement>(".slides section")) {
       drawInlineLogs(slide)
-      showScene(slide)
       if (!isHandout) layOut(slide, isPrinted)
 
       const notes = slide.querySelector("aside.notes")
@@ -32,18 +29,6 @@ const extensions: RevealPlugin = {
       for (const code of notes.querySelectorAll("code.console")) addCopyButtons(code)
     }
   },
-}
-
-/** Embeds a lab scene, which the presenter can continue interactively. */
-function showScene(slide: HTMLElement): void {
-  for (const link of slide.querySelectorAll<HTMLAnchorElement>('a[href*="/scenes/"]')) {
-    const name = /([\w-]+)\.json$/.exec(link.href)?.[1] ?? ""
-    const frame = document.createElement("iframe")
-    frame.dataset.src = `../lab/index.html#scene=${name}`
-    frame.title = link.textContent
-    link.replaceWith(frame)
-    slide.classList.add("live")
-  }
 }
 
 /**
