@@ -198,7 +198,7 @@ const forInstructors: Sidebar = {
           "Giving the talks",
           "docs/teach/talks.md",
           aside("Introduction", "docs/teach/slides/introduction.md"),
-          ...stages.map(({ n, title }) => aside(`${n} ${title}`, `docs/teach/slides/project-${n}.md`)),
+          ...stages.map(({ n, title }) => aside(`${n}. ${title}`, `docs/teach/slides/project-${n}.md`)),
           aside("TLA+", "docs/teach/slides/tla.md"),
         ),
       ],

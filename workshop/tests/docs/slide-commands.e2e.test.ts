@@ -1,12 +1,12 @@
 /**
- * Tests the slides and those demonstrations in the speaker notes that need input or several terminals.
+ * Tests those demonstrations in the slides' notes that need input or several terminals.
  * Demonstrations with a single command are run by `examples.e2e.test.ts`.
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { parseDocument } from "../../pages/book/markdown.ts"
-import { deckNames } from "../../teach/slides/build.tsx"
+import { deckNames, decksFolder } from "../../teach/slides/decks.ts"
 import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/root.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
@@ -16,9 +16,8 @@ import { becameLeader } from "../helpers/text.ts"
 const clone = new Clone()
 
 const decks = deckNames().map((name) => {
-  const path = `docs/teach/days/slides/${name}.md`
-  const text = readFileSync(join(root, path), "utf8")
-  return { name, text, fences: parseDocument(path, text).fences }
+  const path = `${decksFolder}/${name}.md`
+  return parseDocument(path, readFileSync(join(root, path), "utf8"))
 })
 
 /** The commands in the notes, except those that `examples.e2e.test.ts` runs. */
@@ -79,7 +78,7 @@ test("day 1: a console pings another and detects when it exits", async () => {
   await terminal("n1").waitFor(/lost n2/)
 })
 
-test("day 2: a follower applies a command only after the leader's tick", async () => {
+test("project 6: a follower applies a command only after the leader's tick", async () => {
   const terminal = await openConsoles("run --subject reference 6", ["n1", "n2"])
   await terminal("n1").waitFor(/found n2/)
   await terminal("n2").waitFor(/found n1/)
@@ -94,7 +93,7 @@ test("day 2: a follower applies a command only after the leader's tick", async (
   await terminal("n2").waitFor(/applied 1: set x 1/)
 })
 
-test("day 3: three consoles elect a leader, then a new one after the first exits", async () => {
+test("project 7: three consoles elect a leader, then a new one after the first exits", async () => {
   const ids = ["n1", "n2", "n3"]
   const terminal = await openConsoles("run --subject reference 7", ids)
   const waitUntilLeader = async (id: string): Promise<string> => {
@@ -111,7 +110,7 @@ test("day 3: three consoles elect a leader, then a new one after the first exits
   await Promise.any(others.map(waitUntilLeader))
 })
 
-test("day 4: a numbered command is applied once, even if the leader is killed", async () => {
+test("project 10: a numbered command is applied once, even if the leader is killed", async () => {
   const port = String(await freeClusterPort(3))
   const cluster = new Terminal(clone.start(...findCommand("workshop cluster"), "--port", port))
   await cluster.waitFor(becameLeader)
@@ -149,54 +148,4 @@ test("every command in the notes is run by a test", () => {
   const known = [...typedHere, ...elsewhere]
 
   expect(commands.filter((line) => !known.some((words) => line.includes(words)))).toEqual([])
-})
-
-test.each(decks.filter(({ name }) => name.startsWith("day-")))("timings in $name total three hours", ({ text }) => {
-  const slides = text.split("\n---\n").map((slide) => {
-    const minutes = /^Note: (\d+) min\. /m.exec(slide)?.[1]
-    return {
-      title: /^##? (.*)$/m.exec(slide)?.[1],
-      beginsHour: slide.trimStart().startsWith("# "),
-      minutes: Number(minutes),
-    }
-  })
-  expect(slides.filter(({ title, minutes }) => title === undefined || !(minutes > 0))).toEqual([])
-
-  const minutesByHour: number[] = []
-  for (const { beginsHour, minutes } of slides) {
-    if (beginsHour) minutesByHour.push(0)
-    const minutesSoFar = minutesByHour.pop() ?? 0
-    minutesByHour.push(minutesSoFar + minutes)
-  }
-  expect(minutesByHour).toEqual([60, 60, 60])
-})
-
-test("each line of a figure is valid", () => {
-  const figures = decks.flatMap(({ fences }) => fences.filter(({ language }) => language === "messages"))
-  const stepPattern = /^(\w+)(?: (?:->|-x) (\w+))?: ./ // "n1: text", "n1 -> n2: text" or "n1 -x n2: text"
-
-  for (const figure of figures) {
-    const [head, ...steps] = figure.lines
-    const names = head?.text.split(" ") ?? []
-
-    for (const { text } of steps) {
-      const [, from = "", to = from] = stepPattern.exec(text) ?? []
-      expect(names, text).toContain(from)
-      expect(names, text).toContain(to)
-    }
-  }
-})
-
-test("the live-coding examples make the first test pass", () => {
-  const diff = readFileSync(join(root, "tests/verification/first-steps.diff"), "utf8")
-  const unindentedDiff = diff.replaceAll(/^\+ */gm, "+").split("\n")
-
-  const slides = decks.flatMap(({ text }) => text.split("\n---\n"))
-  const liveCoding = slides.filter((slide) => slide.includes("## The first test, together"))
-  expect(liveCoding).toHaveLength(5)
-
-  for (const slide of liveCoding) {
-    const code = /```ts\n([^]*?)\n```/.exec(slide)?.[1] ?? expect.fail(`no code in ${slide}`)
-    for (const line of code.split("\n")) expect(unindentedDiff).toContain(`+${line.trim()}`)
-  }
 })

@@ -43,7 +43,7 @@ interface Link {
 function describeDestination(href: string, address: string): string {
   if (href.startsWith("#")) return "heading"
 
-  const specialPlace = /\/(lab\/[\w-]+|editor\/|slides\/(?<!days\/slides\/)|source)/
+  const specialPlace = /\/(lab\/[\w-]+|editor\/|slides\/(?<!teach\/slides\/)|source)/
   const place = specialPlace.exec(address)?.[1] ?? "page"
   return href.includes("#") ? `part of ${place}` : place
 }

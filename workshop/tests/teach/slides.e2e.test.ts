@@ -1,12 +1,14 @@
-/** Tests in a browser that everything on each slide fits on the screen. */
-import type { Browser, Frame } from "playwright-core"
+/** Tests in a browser that each slide can be read, when its answer appears, and what is printed and published. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import type { Browser, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
-import { deckNames, slideFiles } from "../../teach/slides/build.tsx"
-import { staticLabFiles } from "../../pages/lab/lab-files.ts"
-import type { Files } from "../../lib/files.ts"
-import { hasBrowser, browserTest, laptop, launchBrowser, openFile, outOfSightScript } from "../helpers/browser.ts"
+import { slideFiles } from "../../teach/slides/build.tsx"
+import { deckNames, slidesOf } from "../../teach/slides/decks.ts"
+import { filesIn, type Files } from "../../lib/files.ts"
+import { hasBrowser, browserTest, laptop, launchBrowser, openFile } from "../helpers/browser.ts"
 import { makeFolder } from "../helpers/folder.ts"
-import { expectSuccess } from "../helpers/run-here.ts"
+import { expectSuccess, expectUsageError } from "../helpers/run-here.ts"
 
 let browser: Browser
 let files: Files
@@ -14,7 +16,7 @@ let files: Files
 beforeAll(async () => {
   if (!hasBrowser) return
 
-  files = new Map([...(await slideFiles()), ...(await staticLabFiles())])
+  files = await slideFiles(deckNames(), { hasNotes: true })
   browser = await launchBrowser()
 })
 
@@ -22,82 +24,125 @@ afterAll(async () => {
   if (hasBrowser) await browser.close()
 })
 
-/**
- * A script for the page. It lists the first element that reaches past the slide's edge, or under the question at its
- * bottom. Elements that appear in later steps are already laid out, so they count too.
- */
-const overflowing = `document.fonts.ready.then(() => {
-  const slide = document.querySelector("section.present")
-  const edge = slide.getBoundingClientRect()
+async function openDeck(name: string, query = ""): Promise<Page> {
+  const page = await openFile(browser, files, `slides/${name}.html${query}`, { viewport: laptop })
+  await page.locator(".reveal.ready, .pdf-page").first().waitFor()
+  await page.evaluate("document.fonts.ready")
+  return page
+}
 
-  const question = slide.querySelector(":scope > blockquote")
-  const isQuestionAtBottom = question && getComputedStyle(question).position === "absolute"
-  const contentBottom = isQuestionAtBottom ? question.getBoundingClientRect().top : edge.bottom
+async function goToSlide(page: Page, index: number): Promise<void> {
+  await page.evaluate(`location.hash = "#/${index}"`)
+  await page.locator(".slides > section").nth(index).and(page.locator(".present")).waitFor()
+}
+
+/**
+ * A script for the page. It lists the first element that reaches past the room for the slide's content. Elements that
+ * appear in later steps are already laid out, so they count too.
+ */
+const overflowing = `(() => {
+  const slide = document.querySelector("section.present")
+  const room = slide.querySelector(".body") ?? slide // a handout has no body
+  const edge = room.getBoundingClientRect()
 
   function overflows(element) {
     const { bottom, right } = element.getBoundingClientRect()
-    const maxBottom = question?.contains(element) ? edge.bottom : contentBottom
-    return right > edge.right + 1 || bottom > maxBottom + 1
+    return right > edge.right + 2 || bottom > edge.bottom + 2
   }
 
-  const first = [...slide.querySelectorAll(":not(aside, aside *, p:has(iframe))")].find(overflows)
-  return first ? [location.hash + " " + first.outerHTML.slice(0, 80)] : []
-})`
+  const first = [...room.querySelectorAll(":not(aside, aside *)")].find(overflows)
+  return first ? ["overflows: " + first.textContent.slice(0, 60)] : []
+})()`
 
-/** Goes through a scene's notes as a presenter would. */
-async function overflowingInScene(frame: Frame): Promise<readonly string[]> {
-  const found = new Array<string>()
-  const position = frame.locator(".position span")
-  await position.waitFor()
-  await frame.evaluate("document.fonts.ready")
-
-  for (;;) {
-    found.push(...(await frame.evaluate<string[]>(outOfSightScript("#verdict, .server, .note, #transport button"))))
-
-    const before = await position.innerText()
-    if (/^step (\d+) of \1$/.test(before)) return found
-
-    await frame.locator("#play").click()
-    await frame.locator("[data-playback=paused] .position span", { hasNotText: before }).waitFor()
+/**
+ * A script for the page. A figure shrinks when the text leaves it too little room, so this lists the first label that
+ * has become too small. The limit for pictures, in pixels, is lower because it applies to their smallest print.
+ */
+const tooSmall = `(() => {
+  function isTooSmall(label) {
+    const pixels = label.getScreenCTM().a * parseFloat(getComputedStyle(label).fontSize)
+    return pixels < (label.closest(".pictures") ? 15.5 : 26)
   }
-}
 
-browserTest.for(deckNames())("no slide of %s overflows at 1280x720, or has a log as digits", async (name) => {
-  const page = await openFile(browser, files, `slides/${name}.html`, { viewport: laptop })
-  await page.locator(".reveal.ready").waitFor()
+  const labels = document.querySelectorAll(".screens section.present :is(.pictures text, .messages .step > text)")
+  const first = [...labels].find(isTooSmall)
+  return first ? ["too small: " + first.textContent] : []
+})()`
+
+browserTest.for(deckNames())("each slide of %s fits at 1280x720, and is large enough to read", async (name) => {
+  const page = await openDeck(name)
 
   // A log must be drawn, because its digits would run together into one number.
   const texts = await page.locator(".slides :is(p, li, td, text):not(aside *)").allTextContents()
   expect(texts.filter((text) => /\b\d \d\b/.test(text))).toEqual([])
 
   const found: string[] = []
-  const slides = await page.locator(".slides > section").all()
+  for (const [i, { deck, title }] of slidesOf(name).entries()) {
+    if (deck !== name) continue // tested with its talk
 
-  for (const [i, slide] of slides.entries()) {
-    await page.evaluate(`location.hash = "#/${i}"`)
-    await slide.and(page.locator(".present")).waitFor()
-    found.push(...(await page.evaluate<string[]>(overflowing)))
-
-    const [embedded] = await slide.locator("iframe").elementHandles()
-    const frame = await embedded?.contentFrame()
-    if (frame) found.push(...(await overflowingInScene(frame)))
+    await goToSlide(page, i)
+    const problems = await page.evaluate<string[]>(`[...${overflowing}, ...${tooSmall}]`)
+    found.push(...problems.map((problem) => `${title} ${problem}`))
   }
 
   expect(found).toEqual([])
 })
 
-test("present takes a day's number", async () => {
-  await expectSuccess(`present 3 --save ${makeFolder()}`, "day-3.html")
+/** A slide with four pictures, then a question, and an answer with a fifth picture. */
+const figure8 = { deck: "project-6", title: "A majority has `x=1`, and it is lost" }
+
+/** A script for the page. It lists what can be seen in the elements: pictures, a question and an answer. */
+const visibleIn = (selector: string): string => `[...document.querySelectorAll("${selector}")].map((slide) =>
+  [...slide.querySelectorAll(".pictures > svg, .question, .answer")]
+    .filter((element) => element.checkVisibility({ opacityProperty: true, visibilityProperty: true }))
+    .map((element) => element.ariaLabel?.slice(0, 3) ?? element.classList[0])
+    .join(" + "),
+)`
+
+browserTest("a question comes with the last picture, and its answer at the next click", async () => {
+  const page = await openDeck(figure8.deck)
+  await goToSlide(page, slidesOf(figure8.deck).findIndex(({ title }) => title === figure8.title))
+
+  for (const expected of ["(a)", "(b)", "(c)", "(d) + question", "n3  + question + answer"]) {
+    expect(await page.evaluate(visibleIn("section.present"))).toEqual([expected])
+    await page.keyboard.press("ArrowRight")
+  }
 })
 
-test.for([
-  { name: "handouts", question: "n3 has a bug", answer: "t1 V13 v31 c3" },
-  { name: "day-2", question: "Do four servers survive", answer: "A majority of four is three" },
-])("$name has the questions of a student's page, and their answers only in the notes", async (deck) => {
-  const path = `slides/${deck.name}.html`
-  const withoutNotes = String((await slideFiles([deck.name], false)).get(path))
+browserTest("a printed talk has all its answers, and a page for each picture", async () => {
+  const page = await openDeck(figure8.deck, "?view=print")
+  const pages = await page.evaluate<string[]>(visibleIn(".pdf-page"))
 
-  expect(withoutNotes).toContain(deck.question)
-  expect(withoutNotes).not.toContain(deck.answer)
-  expect(String(files.get(path))).toContain(deck.answer)
+  const questions = pages.filter((seen) => seen.includes("question"))
+  expect(questions.filter((seen) => !seen.includes("answer"))).toEqual([])
+
+  const pictures = ["(a)", "(b)", "(c)", "(d)", "n3 "]
+  expect(pages.join()).toContain(pictures.map((picture) => `${picture} + question + answer`).join())
+})
+
+test("the part before a project is published with its answers, but without its notes or the other part", async () => {
+  const site = makeFolder()
+  await expectSuccess(`present project-6-before --save ${site}`, "project-6-before.html")
+
+  const saved = filesIn("slides", site)
+  expect(filesIn(".", site)).toHaveLength(saved.length)
+  expect(saved.filter((path) => path.endsWith(".html"))).toEqual(["slides/project-6-before.html"])
+
+  const text = readFileSync(join(site, "slides/project-6-before.html"), "utf8")
+  expect(text).toContain("A majority of four is three")
+  expect(text).not.toMatch(/Note:|For you only|Figure 8|After project/)
+})
+
+test("present takes a day's number, and lists the choices for anything that it doesn't know", async () => {
+  await expectSuccess(`present 03 --save ${makeFolder()}`, "day-3.html")
+  await expectUsageError("present 6", "project-1 to project-11")
+})
+
+test("a handout has the questions of a student's page, and their answers only in the notes", async () => {
+  const textOf = async (hasNotes: boolean) =>
+    String((await slideFiles(["handouts"], { hasNotes })).get("slides/handouts.html"))
+
+  expect(await textOf(false)).toContain("n3 has a bug")
+  expect(await textOf(false)).not.toContain("t1 V13 v31 c3")
+  expect(await textOf(true)).toContain("t1 V13 v31 c3")
 })

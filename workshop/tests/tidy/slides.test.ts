@@ -1,0 +1,119 @@
+/** Checks the form and the timing of the talks and the days. `teach/slides.e2e.test.ts` looks at them in a browser. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { stages } from "../../course/stages.ts"
+import { root } from "../../lib/root.ts"
+import { deckNames, partNames, slidesOf, type Slide } from "../../teach/slides/decks.ts"
+
+const days = [0, 1, 2, 3, 4].map((day) => `day-${day}`)
+const talks = ["introduction", "tla", ...stages.map(({ n }) => `project-${n}`)]
+
+/** Every slide that is shown on a screen, once. */
+const slides = [...days, ...talks].flatMap((name) => slidesOf(name).filter(({ deck }) => deck === name))
+
+const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const shownText = ({ text }: Slide): string => text.replace(/^Note:[^]*/m, "")
+const minutesOf = (part: readonly Slide[]): number => part.reduce((sum, { minutes }) => sum + minutes, 0)
+const locationsOf = (found: readonly Slide[]): string[] => found.map(({ deck, title }) => `${deck}: ${title}`)
+
+test("there are no decks but the talks, the days and the handouts", () => {
+  expect(deckNames().toSorted()).toEqual([...talks, ...days, "handouts"].toSorted())
+})
+
+test.for(stages)("the talk on project $n leads to a bet, and then from its result to a rule", ({ n }) => {
+  const before = slidesOf(`project-${n}-before`)
+  const after = slidesOf(`project-${n}-after`)
+  expect([...before, ...after]).toEqual(slidesOf(`project-${n}`))
+
+  expect(before.at(-1)?.text).toContain("> **Bet.**")
+  expect(after.at(-1)?.text).toContain("> **Rule.**")
+})
+
+test("a question has an answer on its slide, and a bet has one only in the notes", () => {
+  const questions = slides.filter((slide) => /^> (?!\*\*(Bet|Rule)\.)/m.test(shownText(slide)))
+  const bets = slides.filter((slide) => shownText(slide).includes("> **Bet.**"))
+  const hasAnswer = (slide: Slide): boolean => shownText(slide).includes("<details><summary>Answer</summary>")
+
+  expect(locationsOf(questions.filter((slide) => !hasAnswer(slide)))).toEqual([])
+  expect(locationsOf(bets.filter((slide) => hasAnswer(slide) || !slide.text.includes("For you only:")))).toEqual([])
+})
+
+test("each line of a sequence of messages is valid, and the last one is a state", () => {
+  const eventPattern = /^(\w+)(?: (?:->|-x) (\w+))?: ./ // "n1: text", "n1 -> n2: text" or "n1 -x n2: text"
+
+  for (const { title, text } of slides) {
+    const blocks = text.match(/(?<=```messages\n)[^]*?(?=\n```)/g) ?? []
+    const [head, ...steps] = blocks.flatMap((block) => block.split("\n"))
+    if (head === undefined) continue
+
+    for (const event of steps.flatMap((step) => step.split(" | "))) {
+      const [, from = "", to = from] = eventPattern.exec(event) ?? []
+      expect(head.split(" "), event).toEqual(expect.arrayContaining([from, to]))
+    }
+    expect(steps.at(-1), title).toMatch(/^\w+: /)
+  }
+})
+
+test("no title is used twice in the talks, and the five days show no slide twice", () => {
+  const repeated = (texts: readonly string[]) => texts.filter((text, i) => texts.indexOf(text) !== i)
+
+  expect(repeated(talks.flatMap(slidesOf).map(({ title }) => title))).toEqual([])
+  expect(repeated(locationsOf(days.flatMap(slidesOf)))).toEqual([])
+})
+
+test("a talk says nothing about the workshop's timetable, since it serves a semester too", () => {
+  const timetable = /\b(day [0-4]|\d\d:00|this (morning|afternoon)|tomorrow|yesterday)\b/i
+  expect(locationsOf(talks.flatMap(slidesOf).filter(({ text }) => timetable.test(text)))).toEqual([])
+})
+
+test("the notes of every slide begin with its minutes", () => {
+  expect(locationsOf(slides.filter(({ minutes }) => minutes === 0))).toEqual([])
+})
+
+test.for(days)("%s has three hours, each of which begins with a title slide of its own", (day) => {
+  const hours: Slide[][] = []
+  for (const slide of slidesOf(day)) {
+    if (slide.deck === day && slide.title === slide.part) hours.push([])
+    hours.at(-1)?.push(slide)
+  }
+
+  expect(hours.map(minutesOf)).toEqual([60, 60, 60])
+})
+
+test.for(days)("the page of %s says what to skip in each hour, with the slides' titles and minutes", (day) => {
+  const [section = ""] = /^## If the class is behind$[^]*?^## /m.exec(read(`docs/teach/days/${day}.md`)) ?? []
+  expect(section).toMatch(/09:00[^]*12:00[^]*16:00/)
+
+  const quoted = section.match(/“[^”]+” \(\d+ min\)/g) ?? []
+  const existing = slidesOf(day).map(({ title, minutes }) => `“${title}” (${minutes} min)`)
+  expect(quoted.filter((slide) => !existing.includes(slide))).toEqual([])
+})
+
+test.for(talks)("the list of talks has the minutes of %s", (talk) => {
+  const parts = partNames().filter((name) => name.startsWith(`${talk}-`))
+  const expected = (parts.length > 0 ? parts : [talk]).map((name) => `${minutesOf(slidesOf(name))} min`)
+
+  const rows = read("docs/teach/talks.md").split("\n")
+  expect(rows.find((row) => row.includes(`(slides/${talk}.md)`))?.match(/\d+ min/g)).toEqual(expected)
+})
+
+test("the semester has every talk and every part once, and at most 100 minutes in a week", () => {
+  const rows = read("docs/teach/semester.md").match(/^\|.*/gm) ?? []
+  const weeks = rows.map((row) => [...(row.match(/(?<=`)[\w-]+(?=`)/g) ?? [])])
+
+  expect(weeks.flat().toSorted()).toEqual(["introduction", "tla", ...partNames()].toSorted())
+  expect(weeks.filter((names) => minutesOf(names.flatMap(slidesOf)) > 100)).toEqual([])
+})
+
+test("the live-coding examples make the first test pass", () => {
+  const unindentedDiff = read("tests/verification/first-steps.diff").replaceAll(/^\+ */gm, "+").split("\n")
+
+  const liveCoding = slides.filter(({ title }) => title === "The first test, together")
+  expect(liveCoding).toHaveLength(days.length)
+
+  for (const { text } of liveCoding) {
+    const code = /```ts\n([^]*?)\n```/.exec(text)?.[1] ?? expect.fail(`no code in ${text}`)
+    for (const line of code.split("\n")) expect(unindentedDiff).toContain(`+${line.trim()}`)
+  }
+})
