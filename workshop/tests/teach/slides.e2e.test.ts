@@ -101,7 +101,10 @@ const visibleIn = (selector: string): string => `[...document.querySelectorAll("
 
 browserTest("a question comes with the last picture, and its answer at the next click", async () => {
   const page = await openDeck(figure8.deck)
-  await goToSlide(page, slidesOf(figure8.deck).findIndex(({ title }) => title === figure8.title))
+  await goToSlide(
+    page,
+    slidesOf(figure8.deck).findIndex(({ title }) => title === figure8.title),
+  )
 
   for (const expected of ["(a)", "(b)", "(c)", "(d) + question", "n3  + question + answer"]) {
     expect(await page.evaluate(visibleIn("section.present"))).toEqual([expected])

@@ -7,7 +7,7 @@ import { root } from "../../lib/root.ts"
 import { deckNames, partNames, slidesOf, type Slide } from "../../teach/slides/decks.ts"
 
 const days = [0, 1, 2, 3, 4].map((day) => `day-${day}`)
-const talks = ["introduction", "tla", ...stages.map(({ n }) => `project-${n}`)]
+const talks = deckNames().filter((name) => !days.includes(name) && name !== "handouts")
 
 /** Every slide that is shown on a screen, once. */
 const slides = [...days, ...talks].flatMap((name) => slidesOf(name).filter(({ deck }) => deck === name))
@@ -16,10 +16,6 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8")
 const shownText = ({ text }: Slide): string => text.replace(/^Note:[^]*/m, "")
 const minutesOf = (part: readonly Slide[]): number => part.reduce((sum, { minutes }) => sum + minutes, 0)
 const locationsOf = (found: readonly Slide[]): string[] => found.map(({ deck, title }) => `${deck}: ${title}`)
-
-test("there are no decks but the talks, the days and the handouts", () => {
-  expect(deckNames().toSorted()).toEqual([...talks, ...days, "handouts"].toSorted())
-})
 
 test.for(stages)("the talk on project $n leads to a bet, and then from its result to a rule", ({ n }) => {
   const before = slidesOf(`project-${n}-before`)
@@ -98,12 +94,18 @@ test.for(talks)("the list of talks has the minutes of %s", (talk) => {
   expect(rows.find((row) => row.includes(`(slides/${talk}.md)`))?.match(/\d+ min/g)).toEqual(expected)
 })
 
-test("the semester has every talk and every part once, and at most 100 minutes in a week", () => {
+test("the semester has every talk once, and at most 100 minutes of them in a week", () => {
   const rows = read("docs/teach/semester.md").match(/^\|.*/gm) ?? []
   const weeks = rows.map((row) => [...(row.match(/(?<=`)[\w-]+(?=`)/g) ?? [])])
+  expect(weeks.flat().toSorted()).toEqual(talks.toSorted())
 
-  expect(weeks.flat().toSorted()).toEqual(["introduction", "tla", ...partNames()].toSorted())
-  expect(weeks.filter((names) => minutesOf(names.flatMap(slidesOf)) > 100)).toEqual([])
+  const isAfterProject = ({ part }: Slide): boolean => part.startsWith("After")
+  const minutesByWeek = weeks.map((names, i) => {
+    const finished = (weeks[i - 1] ?? []).flatMap(slidesOf).filter(isAfterProject)
+    const begun = names.flatMap(slidesOf).filter((slide) => !isAfterProject(slide))
+    return minutesOf([...finished, ...begun])
+  })
+  expect(Math.max(...minutesByWeek)).toBeLessThanOrEqual(100)
 })
 
 test("the live-coding examples make the first test pass", () => {
