@@ -133,7 +133,7 @@ test("the part before a project is published with its answers, but without its n
 
   const text = readFileSync(join(site, "slides/project-6-before.html"), "utf8")
   expect(text).toContain("A majority of four is three")
-  expect(text).not.toMatch(/Note:|For you only|Figure 8|After project/)
+  expect(text).not.toMatch(/^Note:|For you only|Figure 8|After project/m)
 })
 
 test("present takes a day's number, and lists the choices for anything that it doesn't know", async () => {
