@@ -15,10 +15,10 @@ export async function present(
   { open, save, ...listenOptions }: PageCommandOptions & { readonly save?: string },
 ): Promise<void> {
   const name = standardName(deck)
-  const names = [...deckNames(), ...partNames()]
-  if (!names.includes(name)) throw new UsageError(`unknown slides "${deck}"; available:\n${choices}`)
+  const isKnown = deckNames().includes(name) || partNames().includes(name)
+  if (!isKnown) throw new UsageError(`unknown slides "${deck}"; available:\n${choices}`)
 
-  const files = await slideFiles(save === undefined ? names : [name], { hasNotes: save === undefined })
+  const files = await slideFiles([name], { hasNotes: save === undefined })
   const page = `slides/${name}.html`
 
   if (save !== undefined) {

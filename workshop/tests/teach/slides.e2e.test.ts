@@ -89,7 +89,7 @@ browserTest.for(deckNames())("each slide of %s fits at 1280x720, and is large en
 })
 
 /** A slide with four pictures, then a question, and an answer with a fifth picture. */
-const figure8 = { deck: "project-6", title: "A majority has `x=1`, and it is lost" }
+const figure8 = { deck: "project-6", title: "Four elections, three servers" }
 
 /** A script for the page. It lists what can be seen in the elements: pictures, a question and an answer. */
 const visibleIn = (selector: string): string => `[...document.querySelectorAll("${selector}")].map((slide) =>

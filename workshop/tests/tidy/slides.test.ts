@@ -17,6 +17,13 @@ const shownText = ({ text }: Slide): string => text.replace(/^Note:[^]*/m, "")
 const minutesOf = (part: readonly Slide[]): number => part.reduce((sum, { minutes }) => sum + minutes, 0)
 const locationsOf = (found: readonly Slide[]): string[] => found.map(({ deck, title }) => `${deck}: ${title}`)
 
+/** The slides that a text names, as in “Kill the leader” (13 min), but that the deck doesn't have. */
+function misquotedSlides(text: string, deck: string): readonly string[] {
+  const quoted = text.match(/“[^”]+” \(\d+ min\)/g) ?? []
+  const existing = slidesOf(deck).map(({ title, minutes }) => `“${title}” (${minutes} min)`)
+  return quoted.filter((slide) => !existing.includes(slide))
+}
+
 test.for(stages)("the talk on project $n leads to a bet, and then from its result to a rule", ({ n }) => {
   const before = slidesOf(`project-${n}-before`)
   const after = slidesOf(`project-${n}-after`)
@@ -36,7 +43,7 @@ test("a question has an answer on its slide, and a bet has one only in the notes
 })
 
 test("each line of a sequence of messages is valid, and the last one is a state", () => {
-  const eventPattern = /^(\w+)(?: (?:->|-x) (\w+))?: ./ // "n1: text", "n1 -> n2: text" or "n1 -x n2: text"
+  const eventPattern = /^(\w+)(?: (?:->|-x|~>) (\w+))?: ./ // "n1: text", or a message such as "n1 -> n2: text"
 
   for (const { title, text } of slides) {
     const blocks = text.match(/(?<=```messages\n)[^]*?(?=\n```)/g) ?? []
@@ -81,9 +88,16 @@ test.for(days)("the page of %s says what to skip in each hour, with the slides' 
   const [section = ""] = /^## If the class is behind$[^]*?^## /m.exec(read(`docs/teach/days/${day}.md`)) ?? []
   expect(section).toMatch(/09:00[^]*12:00[^]*16:00/)
 
-  const quoted = section.match(/“[^”]+” \(\d+ min\)/g) ?? []
-  const existing = slidesOf(day).map(({ title, minutes }) => `“${title}” (${minutes} min)`)
-  expect(quoted.filter((slide) => !existing.includes(slide))).toEqual([])
+  expect(misquotedSlides(section, day)).toEqual([])
+})
+
+test.for(talks)("the notes of %s say what to leave out, with the slides' titles and minutes", (talk) => {
+  const titleSlides = slidesOf(talk).filter(({ title, part }) => title === part)
+
+  for (const { text } of titleSlides) {
+    expect(text).toContain("If time is short")
+    expect(misquotedSlides(text, talk)).toEqual([])
+  }
 })
 
 test.for(talks)("the list of talks has the minutes of %s", (talk) => {

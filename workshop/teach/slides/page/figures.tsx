@@ -10,6 +10,7 @@
  *     n1 n2 n3                                      the servers, which an answer does not name again
  *     n1 -> n2: RequestVote, term 2                 `-x`: the message is lost
  *     n2: votes for n1
+ *     n2 ~> n1: yes                                 a slow message, which left at its sender's first such event
  *     n2: terms 1 1 3                               its log
  *     n1: leads term 1 | n3: leads term 1           several things in one step
  *
@@ -181,7 +182,7 @@ const stepHeights = { min: 46, max: 76 }
 const roomForSteps = { aboveText: 330, alone: 500 }
 
 /** Captures the server, the kind of arrow and the receiver (if it is a message), and the label. */
-const stepLine = /^(\w+) ?(?:(->|-x) (\w+))?: (.*)$/
+const stepLine = /^(\w+) ?(?:(->|-x|~>) (\w+))?: (.*)$/
 
 interface MessagesProps {
   readonly lines: readonly string[]
@@ -210,15 +211,24 @@ function Messages({ lines: [head = "", ...lines], isAboveText }: MessagesProps) 
     </>
   ))
 
-  const steps = lines.map((line, i) => {
-    const y = top + (i + 0.85) * stepHeight
-    const events = line.split(" | ").map((event) => {
-      const [, from = "", kind, to = "", label = ""] = stepLine.exec(event) ?? []
-      if (kind === undefined) return <LocalEvent x={lifelineX(from)} y={y} side={beside(from)} label={label} />
-      return <Arrow from={lifelineX(from)} to={lifelineX(to)} y={y} isLost={kind === "-x"} label={label} />
-    })
-    return <g class="step">{events}</g>
-  })
+  const stepY = (i: number): number => top + (i + 0.85) * stepHeight
+  const events = lines.map((line) => line.split(" | "))
+  const firstEventOf = (name: string): number => events.findIndex((step) => step.some((e) => e.startsWith(`${name}:`)))
+
+  function drawEvent(event: string, y: number): VNode {
+    const [, from = "", kind, to = "", label = ""] = stepLine.exec(event) ?? []
+    const x = lifelineX(from)
+    if (kind === undefined) return <LocalEvent x={x} y={y} side={beside(from)} label={label} />
+
+    return (
+      <>
+        {kind === "~>" && <Detour x={x} from={stepY(firstEventOf(from))} to={y} side={-beside(from)} />}
+        <Arrow from={x} to={lifelineX(to)} y={y} isLost={kind === "-x"} label={label} />
+      </>
+    )
+  }
+
+  const steps = events.map((step, i) => <g class="step">{step.map((event) => drawEvent(event, stepY(i)))}</g>)
 
   return (
     <div class="messages">
@@ -257,6 +267,22 @@ function LocalEvent({ x, y, side, label }: LocalEventProps) {
       <Log terms={terms} />
     </g>
   )
+}
+
+interface DetourProps {
+  readonly x: number
+  /** The heights at which the message is sent, and at which its arrow begins. */
+  readonly from: number
+  readonly to: number
+  /** 1 is right of the lifeline at `x`, and -1 left. Only the outermost lifelines have room for a detour. */
+  readonly side: number
+}
+
+/** The time that a slow message spends in the network, drawn outside the figure so that it crosses no label. */
+function Detour({ x, from, to, side }: DetourProps) {
+  const start = from - 14 // the middle of the event's label
+  const outside = x + side * 80
+  return <path d={`M${x} ${start}C${outside} ${start} ${outside} ${to} ${x} ${to}`} class="arrow detour" />
 }
 
 interface ArrowProps {
