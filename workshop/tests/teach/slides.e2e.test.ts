@@ -132,7 +132,7 @@ test("the part before a project is published with its answers, but without its n
   expect(saved.filter((path) => path.endsWith(".html"))).toEqual(["slides/project-6-before.html"])
 
   const text = readFileSync(join(site, "slides/project-6-before.html"), "utf8")
-  expect(text).toContain("A majority of four is three")
+  expect(text).toContain("one crash would block every write")
   expect(text).not.toMatch(/^Note:|For you only|Figure 8|After project/m)
 })
 

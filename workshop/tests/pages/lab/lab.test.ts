@@ -54,8 +54,13 @@ test("a counterexample saved as a scene violates the same property; pages recons
   }
 })
 
-test("all actions in the course's scenes are possible; only three scenes violate a property, each at the expected step", async () => {
-  const violatingSteps: Readonly<Record<string, number>> = { "figure-8": 46, "forgotten-vote": 7, "stale-read": 24 }
+test("all actions in the course's scenes are possible; only four scenes violate a property, each at the expected step", async () => {
+  const violatingSteps: Readonly<Record<string, number>> = {
+    "figure-8": 46,
+    "figure-8-three": 23,
+    "forgotten-vote": 7,
+    "stale-read": 24,
+  }
 
   for (const [name, { servers, actions, notes, ...scene }] of Object.entries(courseScenes())) {
     const { replay } = await loadLabRaft(scene.raft)
