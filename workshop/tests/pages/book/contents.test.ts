@@ -14,7 +14,9 @@ function linksOf(path: string): readonly (string | undefined)[] {
 
 test("Next never leads to hints, answers, an exercise or an optional page", () => {
   const targets = book.flatMap(({ path }) => linksOf(path))
-  expect(targets.filter((link = "") => /HINTS|solutions|exercises|optional|slides\/(?!handouts)/.test(link))).toEqual([])
+  expect(targets.filter((link = "") => /HINTS|solutions|exercises|optional|slides\/(?!handouts)/.test(link))).toEqual(
+    [],
+  )
 })
 
 test.for([
