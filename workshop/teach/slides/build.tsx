@@ -5,7 +5,7 @@ import { build } from "esbuild"
 import { renderToString } from "preact-render-to-string"
 import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { decksFolder, slideSeparator, slidesOf, type Slide } from "./decks.ts"
+import { decksFolder, slideSeparator, slidesOf, withoutNotes, type Slide } from "./decks.ts"
 import { withAnswersInNotes, withIncludedSections } from "./included-sections.ts"
 import { formatDocument } from "../../pages/shared/document.tsx"
 import { InlinePicture } from "../../pages/shared/inline-picture.tsx"
@@ -71,14 +71,17 @@ function toPage(name: string, options: SlideOptions): string {
 
 function toMarkdown(slide: Slide, isHandout: boolean, { hasNotes, pageOf }: SlideOptions): string {
   const whole = withIncludedSections(slide.text, decksFolder)
-  const annotated = isHandout ? withAnswersInNotes(whole) : `${footerOf(slide)}\n\n${whole}`
-  const shown = hasNotes ? annotated : annotated.replace(/^Note:[^]*/m, "")
+  const annotated = isHandout ? withAnswersInNotes(whole) : [timingOf(slide), footerOf(slide), whole].join("\n\n")
+  const shown = hasNotes ? annotated : withoutNotes(annotated)
 
   return linkToPages(shown, pageOf)
     .split("\n\n")
     .map((paragraph) => (hasOnlyPictures(paragraph) ? inlinePictures(paragraph) : paragraph))
     .join("\n\n")
 }
+
+/** The planned seconds, for the timer in the speaker view. The comment is how reveal.js takes a slide's attributes. */
+const timingOf = ({ minutes }: Slide): string => `<!-- .slide: data-timing="${60 * minutes}" -->`
 
 /** Says where a slide belongs, such as "Before project 6 · Counting copies", since a day moves between the talks. */
 function footerOf({ part, section }: Slide): string {

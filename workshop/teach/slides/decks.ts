@@ -11,7 +11,7 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"
-import { linksIn, type MarkdownLink } from "../../lib/text/markdown-links.ts"
+import { linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { anchorOf } from "../../pages/book/markdown.ts"
 
@@ -48,10 +48,14 @@ export const partNames = (): readonly string[] =>
  */
 export function slidesOf(name: string): readonly Slide[] {
   const [, talk, which] = /^(.*)-(before|after)$/.exec(name) ?? []
-  if (talk === undefined || which === undefined) return readDeck(name)
+  if (talk === undefined) return readDeck(name)
 
-  return readDeck(talk).filter(({ part }) => part.toLowerCase().startsWith(which))
+  const slides = readDeck(talk)
+  const before = slides.filter(({ part }) => part === slides[0]?.part)
+  return which === "before" ? before : slides.slice(before.length)
 }
+
+export const withoutNotes = (text: string): string => text.replace(/^Note:[^]*/m, "")
 
 export const slideSeparator = "\n---\n"
 
@@ -63,7 +67,7 @@ function readDeck(deck: string): readonly Slide[] {
   let place: Pick<Slide, "part" | "section"> = { part: "", section: undefined }
 
   for (const written of readFileSync(join(root, path), "utf8").split(slideSeparator)) {
-    if (written.trimStart().startsWith("- [")) {
+    if (isListOfLinks(written)) {
       slides.push(...linksIn(written).flatMap((link) => linkedSlides(link, path)))
       continue
     }
@@ -71,7 +75,9 @@ function readDeck(deck: string): readonly Slide[] {
     const { section = place.section, text, level, title } = headings.exec(written)?.groups ?? {}
     if (text === undefined || title === undefined) {
       const [firstLine] = written.trim().split("\n")
-      throw new UsageError(`a slide in ${path} begins with "${firstLine ?? ""}": give it a title, after ###`)
+      throw new UsageError(
+        `a slide in ${path} begins with "${firstLine ?? ""}": expected a title after ###, or only a list of links`,
+      )
     }
 
     place = level === "#" ? { part: title, section: undefined } : { ...place, section }
@@ -80,6 +86,12 @@ function readDeck(deck: string): readonly Slide[] {
   }
 
   return slides
+}
+
+/** Anything besides the links would be lost, as when the `---` before the next slide has been forgotten. */
+function isListOfLinks(text: string): boolean {
+  const withoutLinks = replaceLinks(text, () => "link")
+  return /^(\s*- link)+\s*$/.test(withoutLinks)
 }
 
 function linkedSlides({ target, anchor }: MarkdownLink, from: string): readonly Slide[] {

@@ -41,3 +41,10 @@ export function screen(printed: string | readonly string[]): string {
 
 /** Matches what a console or a cluster prints about a new leader, and captures the term. */
 export const becameLeader = /\bleader in term (\d+)/
+
+/** The Markdown below a `##` heading, up to the next one. */
+export function sectionOf(text: string, heading: string): string {
+  const [, afterHeading = ""] = text.split(`\n## ${heading}\n`)
+  const [section = ""] = afterHeading.split("\n## ")
+  return section
+}

@@ -145,7 +145,8 @@ test("a handout has the questions of a student's page, and their answers only in
   const textOf = async (hasNotes: boolean) =>
     String((await slideFiles(["handouts"], { hasNotes })).get("slides/handouts.html"))
 
-  expect(await textOf(false)).toContain("n3 has a bug")
-  expect(await textOf(false)).not.toContain("t1 V13 v31 c3")
+  const withoutNotes = await textOf(false)
+  expect(withoutNotes).toContain("n3 has a bug")
+  expect(withoutNotes).not.toContain("t1 V13 v31 c3")
   expect(await textOf(true)).toContain("t1 V13 v31 c3")
 })

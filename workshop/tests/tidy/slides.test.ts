@@ -4,7 +4,9 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
-import { deckNames, partNames, slidesOf, type Slide } from "../../teach/slides/decks.ts"
+import { deckNames, partNames, slidesOf, withoutNotes, type Slide } from "../../teach/slides/decks.ts"
+import { parseStep } from "../../teach/slides/message-lines.ts"
+import { inOrder, sectionOf } from "../helpers/text.ts"
 
 const days = [0, 1, 2, 3, 4].map((day) => `day-${day}`)
 const talks = deckNames().filter((name) => !days.includes(name) && name !== "handouts")
@@ -13,7 +15,7 @@ const talks = deckNames().filter((name) => !days.includes(name) && name !== "han
 const slides = [...days, ...talks].flatMap((name) => slidesOf(name).filter(({ deck }) => deck === name))
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
-const shownText = ({ text }: Slide): string => text.replace(/^Note:[^]*/m, "")
+const shownText = ({ text }: Slide): string => withoutNotes(text)
 const minutesOf = (part: readonly Slide[]): number => part.reduce((sum, { minutes }) => sum + minutes, 0)
 const locationsOf = (found: readonly Slide[]): string[] => found.map(({ deck, title }) => `${deck}: ${title}`)
 
@@ -43,16 +45,14 @@ test("a question has an answer on its slide, and a bet has one only in the notes
 })
 
 test("each line of a sequence of messages is valid, and the last one is a state", () => {
-  const eventPattern = /^(\w+)(?: (?:->|-x|~>) (\w+))?: ./ // "n1: text", or a message such as "n1 -> n2: text"
-
   for (const { title, text } of slides) {
     const blocks = text.match(/(?<=```messages\n)[^]*?(?=\n```)/g) ?? []
     const [head, ...steps] = blocks.flatMap((block) => block.split("\n"))
     if (head === undefined) continue
 
-    for (const event of steps.flatMap((step) => step.split(" | "))) {
-      const [, from = "", to = from] = eventPattern.exec(event) ?? []
-      expect(head.split(" "), event).toEqual(expect.arrayContaining([from, to]))
+    for (const event of steps.flatMap(parseStep)) {
+      const servers = event.kind === "local" ? [event.from] : [event.from, event.to]
+      expect(head.split(" "), event.label).toEqual(expect.arrayContaining(servers))
     }
     expect(steps.at(-1), title).toMatch(/^\w+: /)
   }
@@ -85,8 +85,8 @@ test.for(days)("%s has three hours, each of which begins with a title slide of i
 })
 
 test.for(days)("the page of %s says what to skip in each hour, with the slides' titles and minutes", (day) => {
-  const [section = ""] = /^## If the class is behind$[^]*?^## /m.exec(read(`docs/teach/days/${day}.md`)) ?? []
-  expect(section).toMatch(/09:00[^]*12:00[^]*16:00/)
+  const section = sectionOf(read(`docs/teach/days/${day}.md`), "If the class is behind")
+  expect(section).toMatch(inOrder(/09:00/, /12:00/, /16:00/))
 
   expect(misquotedSlides(section, day)).toEqual([])
 })

@@ -19,7 +19,7 @@ export function layOut(slide: HTMLElement, isPrinted: boolean): void {
   if (answers.length > 0) content.push(makeDiv("answers", answers))
 
   const text = content.filter((element) => element !== figure?.element)
-  const hasTwoColumns = figure?.element.classList.contains("upright") === true && text.length > 0
+  const hasTwoColumns = figure?.isBesideText === true && text.length > 0
   const body = hasTwoColumns
     ? makeDiv("body columns", [figure.element, makeDiv("text", text)])
     : makeDiv("body", content)

@@ -20,13 +20,7 @@ const extensions: RevealPlugin = {
       drawInlineLogs(slide)
       if (!isHandout) layOut(slide, isPrinted)
 
-      const notes = slide.querySelector("aside.notes")
-      if (!notes) continue
-
-      // "Note: 5 min." is the planned time, used by the timer in the speaker view.
-      const minutes = /^\s*(\d+) min/.exec(notes.textContent)?.[1]
-      slide.dataset.timing = String(60 * Number(minutes ?? 0))
-      for (const code of notes.querySelectorAll("code.console")) addCopyButtons(code)
+      for (const code of slide.querySelectorAll("aside.notes code.console")) addCopyButtons(code)
     }
   },
 }

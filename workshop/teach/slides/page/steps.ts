@@ -6,6 +6,8 @@ export interface Figure {
   readonly steps: { readonly untilQuestion: readonly Element[]; readonly inAnswer: readonly Element[] }
   /** Whether each step is added to the earlier ones, as a message is, or takes their place, as a picture does. */
   readonly isCumulative: boolean
+  /** Whether the slide's text stands beside the figure, and not below it. */
+  readonly isBesideText: boolean
 }
 
 interface SlideParts {
