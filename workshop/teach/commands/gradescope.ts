@@ -4,13 +4,16 @@ import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { formatPackedSettings } from "../grade/autograder/packed-settings.ts"
 import { FactStore } from "../grade/facts/fact-store.ts"
+import { startGraders } from "../grade/run/graders.ts"
 import { Authors } from "../grade/score/authors.ts"
 import { describeOtherSuites, openCourse, readRoster, type Course } from "../grade/settings/course-folder.ts"
 import { courseFiles } from "../grade/settings/layout.ts"
+import { addsTests } from "../grade/settings/private.ts"
 import { pathFrom } from "../grade/settings/private-files.ts"
 import { requireProjects } from "../grade/settings/settings.ts"
 import { filesOfSuites } from "../grade/settings/suites-version.ts"
 import { formatProjects, parseStages } from "../../course/stages.ts"
+import { withCleanUp } from "../../lib/clean-up.ts"
 import { requireWritable } from "../../lib/files.ts"
 import { tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -25,7 +28,11 @@ const scripts = "workshop/teach/integrations/gradescope"
  * `workshop gradescope`: packs the workshop, the two scripts, and the course's settings and private tests. It leaves
  * out the roster, the submissions and the results.
  */
-export function gradescope(file: string, which: string, { course: folder }: { readonly course: string }): void {
+export async function gradescope(
+  file: string,
+  which: string,
+  { course: folder }: { readonly course: string },
+): Promise<void> {
   const projects = parseStages(which)
   createCourseIfMissing(folder)
 
@@ -38,6 +45,12 @@ export function gradescope(file: string, which: string, { course: folder }: { re
   const authors = new Authors(readRoster(folder), course.settings, new FactStore(folder).read())
   const settings = formatPackedSettings(course.settings, authors, projects)
   const packed = new Map([[courseFiles.settings, Buffer.from(settings)], ...privateFilesOf(course)])
+
+  // In the autograder, a wrong private test would stop every student's run, and the instructor would not see why.
+  await withCleanUp(async (after) => {
+    const graders = await startGraders(course, after)
+    for (const stage of projects.filter((each) => addsTests(course.privateTests, each))) await graders.check(stage)
+  })
 
   const zip = packWorkshop()
   for (const name of ["setup.sh", "run_autograder"]) {

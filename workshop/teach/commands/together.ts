@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { findSubmissions } from "../grade/collect/find-submissions.ts"
+import { isMainWork } from "../grade/collect/source.ts"
 import { describeVerdict, formatTogetherPage, resultOf, type Cluster } from "../together/page.tsx"
 import { tryTogether } from "../together/together.ts"
 import { stateFolder } from "../../lib/root.ts"
@@ -17,7 +18,7 @@ const limitsPerCluster = { schedules: 1_000, seconds: 60 }
  */
 export async function together(path: string, options: IsolationOptions): Promise<void> {
   await requireSandbox("together", options)
-  const work = findSubmissions(path).work.filter(({ doubt }) => doubt !== "never pushed" && doubt !== "other branch")
+  const work = findSubmissions(path).work.filter(isMainWork)
   await warnIfNotIsolated()
 
   const clusters: Cluster[] = []

@@ -57,5 +57,5 @@ function forAuthors(course: Course, roster: Roster): Course {
   const extensions = course.settings.extensions.filter(({ student }) => emails.includes(foldCase(student)))
 
   const withoutExceptions = { scores: [], void: [], times: [], trusted: [], aliases: {} }
-  return { ...course, settings: { ...course.settings, ...withoutExceptions, extensions } }
+  return { ...course, comments: [], settings: { ...course.settings, ...withoutExceptions, extensions } }
 }

@@ -1,10 +1,11 @@
 /** Brings a course's `out/` up to date with its facts and settings. */
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { FactStore } from "./facts/fact-store.ts"
 import type { ScoreChange } from "./out/changes.ts"
 import { writeOut, type OutOptions } from "./out/write-out.ts"
 import { computeGradebook, newMemberships, type Gradebook } from "./score/gradebook.ts"
+import { commentsFolderOf, readComments } from "./settings/comments.ts"
 import { openCourse, readRoster, rosterPath, settingsPath } from "./settings/course-folder.ts"
 import { courseFiles } from "./settings/layout.ts"
 
@@ -36,16 +37,21 @@ export function publish(
       for (const file of [courseFiles.settings, courseFiles.roster]) store.keepVersionOf(file, Date.now())
     }
     store.addMemberships(newMemberships(gradebook), Date.now())
+
+    // The instructor can then save a comment without having to know what its folder is called.
+    for (const { stage } of gradebook.projects) mkdirSync(join(folder, commentsFolderOf(stage)), { recursive: true })
+
     changes.push(...writeOut(outFolderOf(folder), gradebook, options))
 
     if (attempt === maxAttempts || stateOf(folder, store) === before) return { gradebook, changes }
   }
 }
 
-/** Returns a text that is different whenever the settings or the roster have been edited. */
+/** Returns a text that is different whenever the settings, the roster or a comment has been edited. */
 export function decisionsIn(folder: string): string {
   const files = [settingsPath(folder), rosterPath(folder)].filter(existsSync)
-  return files.map((file) => readFileSync(file, "utf8")).join("\n")
+  const comments = readComments(folder).flatMap(({ path, text }) => [path, text])
+  return [...files.map((file) => readFileSync(file, "utf8")), ...comments].join("\n")
 }
 
 const stateOf = (folder: string, store: FactStore): string => decisionsIn(folder) + store.listing()

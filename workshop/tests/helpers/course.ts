@@ -1,8 +1,10 @@
 /** Made-up courses and facts, for testing how scores are computed without running a suite. */
 import { join } from "node:path"
+import { parseStage } from "../../course/stages.ts"
 import type { Collection, Entry, ExamMarking, Result } from "../../teach/grade/facts/facts.ts"
 import { computeGradebook, type Gradebook } from "../../teach/grade/score/gradebook.ts"
 import { cellOf } from "../../teach/grade/score/outcome.ts"
+import type { CommentFile } from "../../teach/grade/settings/comments.ts"
 import { nothingPrivate } from "../../teach/grade/settings/private.ts"
 import { parseSettings } from "../../teach/grade/settings/settings.ts"
 import { readClassList } from "../../teach/people/class-list.ts"
@@ -38,6 +40,11 @@ export function collection(time: string, entries: readonly Entry[], more: Partia
   return { id: time, project: 4, time: Date.parse(time), source: "a source", fetched: [], entries, ...more }
 }
 
+export function commentOn(project: number, name: string, text: string): CommentFile {
+  const stage = parseStage(String(project))
+  return { path: `comments/${stage.name}/${name}.md`, stage, name, text }
+}
+
 interface MadeUpCourse {
   /** The text of `course.yaml`. Its first line is given: it sets the time zone of New York. */
   readonly settings?: string
@@ -45,14 +52,15 @@ interface MadeUpCourse {
   readonly roster?: string
   readonly collections?: readonly Collection[]
   readonly markings?: readonly ExamMarking[]
+  readonly comments?: readonly CommentFile[]
   /** The results of the submissions whose ids do not say what passes. */
   readonly results?: Readonly<Record<string, readonly Result[]>>
 }
 
 export function gradebookOf(madeUp: MadeUpCourse): Gradebook {
-  const { roster = "ada\nben", collections = [], markings = [], results = {} } = madeUp
+  const { roster = "ada\nben", collections = [], markings = [], results = {}, comments = [] } = madeUp
   const settings = parseSettings("course.yaml", `timeZone: America/New_York\n${madeUp.settings ?? ""}`)
-  const course = { folder: "", settings, suites: new Map(), privateTests: nothingPrivate }
+  const course = { folder: "", settings, suites: new Map(), privateTests: nothingPrivate, comments }
   const classList = readClassList(join(makeFolder({ "roster.csv": roster }), "roster.csv"))
 
   function resultsOf({ submission }: { readonly submission: string }): readonly Result[] {

@@ -4,7 +4,6 @@
  */
 import { availableParallelism } from "node:os"
 import { resolve, sep } from "node:path"
-import { setTimeout as wait } from "node:timers/promises"
 import { collect, type Collected } from "../../grade/collect/collect.ts"
 import { findSubmissions } from "../../grade/collect/find-submissions.ts"
 import { formatAuthors, type IsStudent, type Source } from "../../grade/collect/source.ts"
@@ -17,15 +16,16 @@ import { isCourse, openCourse, readRoster } from "../../grade/settings/course-fo
 import { requireProjects } from "../../grade/settings/settings.ts"
 import { formatProjects, parseStages, type Stage } from "../../../course/stages.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
-import { count, messageOf } from "../../../lib/text/style.ts"
+import { count } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { requireSandbox, type IsolationOptions } from "../isolation.ts"
 import { gradeInAutograder, type AutograderOptions } from "./autograder.ts"
 import { printHistory } from "./history.ts"
 import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
+import { poll } from "./poll.ts"
 import { runSuites } from "./run-suites.ts"
 import { printCollected, printQuestion, printSummary, type AddedCollection } from "./summary.ts"
-import { gradeWithoutCourse } from "./without-course.ts"
+import { gradeWithoutCourse, watchWithoutCourse } from "./without-course.ts"
 
 /** None of these changes a score. Whatever can is in `course.yaml`. */
 interface GradeOptions extends AutograderOptions, IsolationOptions {
@@ -55,14 +55,15 @@ export async function grade(
   if (course !== false) return await gradeInCourse(path, projects, { ...options, course })
 
   const { jobs = availableParallelism(), run, shard, watch, history, gradescope, classroom50 } = options
-  const needsCourse = !run || (shard ?? watch ?? history ?? gradescope ?? classroom50) !== undefined
+  const needsCourse = !run || (shard ?? history ?? gradescope ?? classroom50) !== undefined
   if (path === undefined || projects === undefined || needsCourse) {
     throw new UsageError(
-      "--no-course: expected a source, projects and no other option but --jobs or --require-bubblewrap, as in: npx workshop grade ../class 4 --no-course",
+      "--no-course: expected a source, projects and no other option but --watch, --jobs or --require-bubblewrap, as in: npx workshop grade ../class 4 --no-course",
     )
   }
 
   await requireSandbox("grade", options)
+  if (watch) return await watchWithoutCourse(path, parseStages(projects), jobs)
   return await gradeWithoutCourse(path, parseStages(projects), jobs)
 }
 
@@ -188,8 +189,6 @@ async function runAndPublish(options: GradeOptions, first: readonly Stage[]): Pr
   return isComplete || !options.run
 }
 
-const pollIntervalMs = 10_000
-
 const commitsIn = ({ work }: Look): string => JSON.stringify(work.map(({ authors, commit }) => [authors, commit]))
 
 /** Collects again whenever somebody has pushed, and grades again whenever the instructor has edited a setting. */
@@ -221,15 +220,5 @@ async function watch(request: Request | undefined, options: GradeOptions): Promi
     throw new UsageError(`--watch: ${request.path} is neither a clone of the class's repository nor a folder of clones`)
   }
   await update(first, request)
-
-  for (;;) {
-    await wait(pollIntervalMs)
-
-    try {
-      await update(lookAt(request, folder), request)
-    } catch (error) {
-      // The network may be down for a moment, or the instructor may be in the middle of an edit.
-      process.stderr.write(`${messageOf(error)}\n`)
-    }
-  }
+  return await poll(() => update(lookAt(request, folder), request))
 }

@@ -98,7 +98,7 @@ export function printSummary(
   const out = outFolderOf(folder)
   const tables = existsSync(out) ? readdirSync(out).filter(isForPlatform) : []
   print(`\nThe report is ${bold(join(out, "report.html"))}`)
-  print(`Beside it are ${formatList(["grades.csv", ...tables, "the feedback in students/"])}`)
+  print(`Beside it are ${formatList(["grades.csv", ...tables, "each student's feedback and code in students/"])}`)
   if (tables.some((name) => name.startsWith("canvas-project-"))) {
     print("canvas.csv leaves out whoever lacks one of the scores, so import the files for single projects too.")
   }

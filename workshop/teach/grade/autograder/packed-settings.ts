@@ -45,7 +45,7 @@ function packedExtensions(settings: Settings, authors: Authors, projects: readon
     if (relevant.length === 0) return []
 
     const path = ["extensions", i, "student"]
-    const emails = student.includes("@") ? [student] : authors.named(student, path).map(({ email }) => email)
+    const emails = student.includes("@") ? [student] : authors.namedInSettings(student, path).map(({ email }) => email)
     if (emails.includes(null)) {
       throw settings.errorAt(path, `Gradescope needs an email address for ${student} in roster.csv`)
     }

@@ -4,7 +4,7 @@
 import { isUtf8 } from "node:buffer"
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, utimesSync, statSync, symlinkSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
-import { makeTempFolder } from "#host/temp-folders"
+import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 import { folder as folderOf, stages } from "../../../course/stages.ts"
 import { hasCode, writeFiles } from "../../../lib/files.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
@@ -75,6 +75,12 @@ let scratch: string | undefined
 function scratchRoot(): string {
   scratch ??= makeTempFolder("class")
   return scratch
+}
+
+/** Removes what has been fetched and unpacked. The work that was found so far can no longer be read. */
+export function discardFoundWork(): void {
+  if (scratch !== undefined) removeTempFolder(scratch)
+  scratch = undefined
 }
 
 const scratchFolder = (): string => mkdtempSync(join(scratchRoot(), "some-"))

@@ -66,6 +66,8 @@ export const result = z.object({
   hasSecrets: z.boolean(),
   /** Whether it ran on the student's own earlier projects, because it does worse on the reference solutions. */
   isOnOwnEarlierProjects: z.literal(true).optional(),
+  /** How many required tests were left out because they start programs, which only a trusted submission may do. */
+  needingTrust: z.number().optional(),
 })
 
 /** A paper is `incomplete` while a person has to grade an answer, and `withdrawn` if its answers were taken back. */

@@ -1,6 +1,6 @@
 /** Shows how a score comes from the tests, the bonus, the cap and the late penalty, so that anybody can check it. */
 import { pointsOf } from "../../../course/required.ts"
-import { count, formatSome } from "../../../lib/text/style.ts"
+import { count } from "../../../lib/text/style.ts"
 import type { TestRecord } from "../facts/test-record.ts"
 import { earnsPoints, requiredAndOptionalIn } from "../run/test-records.ts"
 import { shareEarned } from "../score/points.ts"
@@ -51,21 +51,4 @@ function describeShare(tests: readonly TestRecord[]): string {
 
   const isWeighted = counting.some(({ points }) => points !== 1)
   return isWeighted ? `${passing}. Some count more than once, so it is ${fraction}` : `${passing}, and ${fraction}`
-}
-
-/** Accounts for the difference between these numbers and those that `workshop test` shows. */
-export function describeUncounted(tests: readonly TestRecord[], { settings }: GradedProject): readonly string[] {
-  const withoutPoints = requiredAndOptionalIn(tests).required.filter(({ points }) => points === 0)
-  const safety = withoutPoints.filter(({ isSafety }) => isSafety).length
-  const others = withoutPoints.length - safety
-  const trivial = tests.filter(({ isTrivialPass, points }) => isTrivialPass && points > 0).map(({ id }) => id)
-
-  const sentences = [
-    safety > 0 && `The suite also has ${count(safety, "safety test")}, which only decide the cap.`,
-    others > 0 && `There are no points for ${count(others, "test")} of code that the skeleton already has.`,
-    trivial.length > 0 &&
-      `Code that does nothing passes ${formatSome(trivial)} too, so such a test counts as passed only once a related one does.`,
-    settings.dropped.length > 0 && `Not counted, for anybody: ${settings.dropped.join(", ")}.`,
-  ]
-  return sentences.filter((sentence) => sentence !== false)
 }

@@ -1,13 +1,14 @@
 /** Formats a student's feedback as Markdown. Every number in it is on the scale of the project's points. */
+import { formatProjects } from "../../../course/stages.ts"
 import { linesOf } from "../../../lib/text/lines.ts"
 import { clip } from "../../../lib/text/style.ts"
 import { withoutSecrets } from "../run/secrets.ts"
-import { commonFailureOf } from "../run/test-records.ts"
+import { commonFailureOf, loadErrorIn } from "../run/test-records.ts"
 import type { Gradebook, Row } from "../score/gradebook.ts"
 import { isDone, isNotStarted, type ProjectScore } from "../score/project-score.ts"
 import type { GradedProject, GradedSubmission, Submission, Verdict } from "../score/submissions.ts"
 import type { Settings } from "../settings/settings.ts"
-import { describeArithmetic, describeUncounted } from "./arithmetic.ts"
+import { describeArithmetic } from "./arithmetic.ts"
 import { describeFirst, escaped, formatCauses, quoted, type TestedProject } from "./failures.ts"
 import { formatCap, formatCapFeedback } from "./safety.ts"
 import {
@@ -17,6 +18,7 @@ import {
   formatOutcome,
   formatProjectHeading,
 } from "./sentences.ts"
+import { describeDifferencesAtHome, describeUncounted, formatPassed } from "./test-counts.ts"
 
 /** The room for the list of projects, so that it fits on a screen of 24 lines and 80 columns. */
 const screen = { lines: 22, columns: 78 }
@@ -27,7 +29,27 @@ export function formatFeedback(gradebook: Gradebook, row: Row): string {
   const projects = row.projects.map(
     (score) => `## ${formatHeading(score)}\n\n${formatProjectFeedback(gradebook.settings, row, score)}`,
   )
-  return [formatOverview(gradebook, row), ...projects].join("\n")
+
+  const commented = row.projects.map(({ project }) => project.stage).filter((stage) => row.comments.has(stage))
+  const pointer =
+    commented.length > 0 ? [`Your instructor has commented on ${formatProjects(commented)}, below.\n`] : []
+
+  return [formatOverview(gradebook, row), ...pointer, ...projects].join("\n")
+}
+
+/** Formats what fits into a platform's field for feedback: the overview of some projects, and the comments on them. */
+export function formatShortFeedback({ settings }: Gradebook, row: Row, scores: readonly ProjectScore[]): string {
+  const comments = scores.flatMap((score) => formatComment(row, score))
+  return [formatOverviewOf(settings, scores), ...comments].join("\n")
+}
+
+/** As a quotation, the comment ends where it should, even if it has a heading or leaves a code block open. */
+function formatComment({ comments }: Row, { project: { stage } }: ProjectScore): readonly string[] {
+  const comment = comments.get(stage)
+  if (comment === undefined) return []
+
+  const lines = comment.split("\n").map((line) => (line === "" ? ">" : `> ${line}`))
+  return [`**Your instructor's comment on project ${stage.n}:**\n`, `${lines.join("\n")}\n`]
 }
 
 function formatHeading({ project, outcome }: ProjectScore): string {
@@ -45,11 +67,15 @@ function visibleTests({ showPrivate }: Settings, { project, best }: ProjectScore
  * remarks about the submitted files.
  */
 export function formatOverview({ settings }: Gradebook, row: Row): string {
-  const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / row.projects.length) - 1)
-  const projects = row.projects.flatMap((score) => formatOverviewItem(settings, score, adviceLines))
-  const lines = [`# ${row.student.student}: ${formatOutcome(row.total.outcome, row.total.points)}`, "", ...projects]
+  const title = `# ${row.student.student}: ${formatOutcome(row.total.outcome, row.total.points)}`
+  return `${title}\n\n${formatOverviewOf(settings, row.projects)}`
+}
 
-  const remarks = [...new Set(row.projects.flatMap((score) => score.remarks))]
+function formatOverviewOf(settings: Settings, scores: readonly ProjectScore[]): string {
+  const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / scores.length) - 1)
+  const lines = scores.flatMap((score) => formatOverviewItem(settings, score, adviceLines))
+
+  const remarks = [...new Set(scores.flatMap((score) => score.remarks))]
   if (remarks.length > 0) lines.push("", "About your files:", "", ...remarks.map((remark) => `- ${escaped(remark)}`))
   return lines.join("\n") + "\n"
 }
@@ -73,7 +99,7 @@ function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines
 export function formatProjectFeedback(settings: Settings, row: Row, score: ProjectScore): string {
   const { outcome, best } = score
   const explanation = describeOutcome(score, settings.timeZone)
-  const paragraphs = explanation === undefined ? [] : [`${escaped(explanation)}\n`]
+  const paragraphs = [...formatComment(row, score), ...(explanation === undefined ? [] : [`${escaped(explanation)}\n`])]
 
   if (outcome.kind === "pending") {
     const advice = score.open.some(isAboutFiles)
@@ -101,19 +127,25 @@ function formatSummary(settings: Settings, { project }: ProjectScore, best: Grad
   const { commit } = best.sighting.entry
   const sentences = [
     `Result: ${describeResult(best.verdict)}.`,
-    best.verdict.isOnOwnEarlierProjects && "It ran on your own earlier projects, since it relies on something in them.",
+    best.verdict.isOnOwnEarlierProjects &&
+      "It ran on your own earlier projects, because it did worse on the reference solutions to them.",
     commit !== null && `Commit ${commit.slice(0, 12)}.`,
     !isNotStarted(best.verdict) && describeTiming(best, settings.timeZone),
   ]
 
   const steps = describeArithmetic(best, project, settings).map((step) => `- ${step}`)
-  const uncounted = describeUncounted(best.verdict.tests, project)
-  const paragraphs = [sentences.filter(Boolean).join(" "), steps.join("\n"), uncounted.join(" ")]
+  const counts = [
+    `${formatPassed(best.verdict.tests)} required tests pass.`,
+    ...describeDifferencesAtHome(project.stage, best.verdict, settings),
+    ...describeUncounted(best.verdict.tests, project),
+  ]
+  const paragraphs = [sentences.filter(Boolean).join(" "), counts.join(" "), steps.join("\n")]
   return paragraphs.filter(Boolean).map((paragraph) => `${paragraph}\n`)
 }
 
 function describeResult(verdict: Verdict): string {
   if (isNotStarted(verdict)) return "not started"
+  if (loadErrorIn(verdict.tests) !== undefined) return "the code does not load"
   return isDone(verdict) ? "done" : "not done yet"
 }
 
@@ -161,7 +193,7 @@ function formatTests(
     return [`No test could run:\n\n${quoted(commonFailure)}\n`]
   }
 
-  const sections = [...formatCapFeedback(score.project, best), ...formatCauses(own, earlier)]
+  const sections = [...formatCapFeedback(score.project, best.verdict, settings), ...formatCauses(own, earlier)]
   const unwritten = own.tests.filter((test) => test.unwritten && !test.isOptional && test.points > 0).length
   if (unwritten > 0 && !isNotStarted(best.verdict)) {
     sections.push(`Required tests of code that is not written yet: ${unwritten}.\n`)

@@ -1,4 +1,5 @@
 /** Formats the scores as tables: `grades.csv` for a spreadsheet, and the files that Canvas and Moodle import. */
+import MarkdownIt from "markdown-it"
 import { formatCsv, type CsvRow } from "../../csv.ts"
 import type { Person } from "../../people/person.ts"
 import {
@@ -13,6 +14,7 @@ import { moodleAuthorsIn } from "../score/moodle-worksheets.ts"
 import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"
 import { cellOf } from "../score/outcome.ts"
 import type { GradedProject } from "../score/submissions.ts"
+import { formatShortFeedback } from "./feedback.ts"
 
 /** The columns of `grades.csv` that say who a row is about. */
 export const identityColumns = ["student", "id", "email"]
@@ -103,13 +105,19 @@ function formatCanvasFile({ roster, rows }: Gradebook, assignments: readonly Can
   return formatCsv(lines)
 }
 
+/** It escapes any HTML in the text, some of which comes from the submissions. */
+const markdown = new MarkdownIt({ html: false })
+
+const moodleHeading = ["Identifier", "Full name", "Grade", "Last modified (grade)", "Feedback comments"]
+
 /**
  * Formats a grading worksheet for each Moodle assignment that was collected, by its file name. Moodle numbers the
  * students anew in each assignment, so the identifiers come from its own worksheet, or else from the downloads. The
- * importer needs the columns "Identifier", "Grade" and "Last modified (grade)":
+ * importer needs the columns "Identifier", "Grade" and "Last modified (grade)", and takes the feedback as HTML:
  * https://github.com/moodle/moodle/blob/MOODLE_405_STABLE/mod/assign/feedback/offline/importgradeslib.php
  */
-export function formatForMoodle({ projects, rows, authors, roster }: Gradebook): ReadonlyMap<string, string> {
+export function formatForMoodle(gradebook: Gradebook): ReadonlyMap<string, string> {
+  const { projects, rows, authors, roster } = gradebook
   const files = new Map<string, string>()
 
   // An upload may be a team's, but the identifier is that of the student who made it.
@@ -123,18 +131,22 @@ export function formatForMoodle({ projects, rows, authors, roster }: Gradebook):
     const participants = assignment.flatMap(({ collections }) => collections.flatMap(moodleAuthorsIn)).toReversed()
     const ids = new Map(participants.map((author) => [uploaderOf(author), author.id]))
 
-    const lines = rows.flatMap(({ student, projects: scores }): readonly CsvRow[] => {
+    const lines = rows.flatMap((row): readonly CsvRow[] => {
+      const { student, projects: scores } = row
       const id = assignment[0]?.worksheetRowOf(student)?.person.id ?? ids.get(student)
       const parts = scores.filter(({ project }) => assignment.includes(project))
 
       // Moodle would take a sum without an excused project for a low one.
       const hasAllNumbers = parts.every(({ outcome }) => outcome.score !== undefined)
       const grade = hasAllNumbers ? totalOf(parts).outcome.score : undefined
-      return id && grade !== undefined ? [[id, student.student, grade, ""]] : []
+      if (!id || grade === undefined) return []
+
+      const feedback = markdown.render(formatShortFeedback(gradebook, row, parts)).trim()
+      return [[id, student.student, grade, "", feedback]]
     })
 
     const name = `moodle-${assignment.map(({ stage }) => stage.n).join("-")}.csv`
-    files.set(name, formatCsv([["Identifier", "Full name", "Grade", "Last modified (grade)"], ...lines]))
+    files.set(name, formatCsv([moodleHeading, ...lines]))
   }
 
   return files

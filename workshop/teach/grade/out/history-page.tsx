@@ -1,12 +1,16 @@
-/** Formats the instructor's page about one student: every submission, and the failures in the one that counts. */
+/** Formats the instructor's page about one student: every submission, and the best one's failures and code. */
+import type { ComponentChildren } from "preact"
 import { titleOf } from "../../../course/stages.ts"
 import { formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import type { ExamScore, Gradebook, Row } from "../score/gradebook.ts"
 import type { ProjectScore } from "../score/project-score.ts"
-import type { Submission } from "../score/submissions.ts"
+import type { GradedProject, Submission } from "../score/submissions.ts"
+import { commentsFolderOf } from "../settings/comments.ts"
 import { causesOf, type Cause } from "./causes.ts"
+import { Code } from "./code-view.tsx"
+import { codeFolderOf, type CodeBySubmission } from "./code.ts"
 import { describeSubmission } from "./history.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import { FailedTest, formatPage } from "./page.tsx"
@@ -16,8 +20,23 @@ import { describeOutcome, describeStanding, formatOutcome } from "./sentences.ts
 export const historyPath = ({ folderName }: Student): string => `history/${folderName}.html`
 export const historyStylesPath = "history/styles.css"
 
-export function formatHistoryPage(gradebook: Gradebook, row: Row): string {
-  const feedback = `../students/${encodeURIComponent(row.student.folderName)}/feedback.md`
+const toAddress = (path: string): string => path.split("/").map(encodeURIComponent).join("/")
+
+interface StudentLinkProps {
+  readonly student: Student
+  readonly project?: GradedProject
+  /** By default, the student's name. */
+  readonly children?: ComponentChildren
+}
+
+/** Links from the report to a student's page, or to one project on it. */
+export function StudentLink({ student, project, children }: StudentLinkProps) {
+  const anchor = project ? `#project-${project.stage.n}` : ""
+  return <a href={toAddress(historyPath(student)) + anchor}>{children ?? formatPerson(student)}</a>
+}
+
+export function formatHistoryPage(gradebook: Gradebook, row: Row, code: CodeBySubmission): string {
+  const feedback = toAddress(`../students/${row.student.folderName}/feedback.md`)
   const links = (
     <>
       <a href="../report.html">The class</a> <a href={feedback}>What the student gets</a>
@@ -31,7 +50,7 @@ export function formatHistoryPage(gradebook: Gradebook, row: Row): string {
         for the student.
       </p>
       {row.projects.map((score) => (
-        <ProjectHistory score={score} gradebook={gradebook} />
+        <ProjectHistory score={score} gradebook={gradebook} row={row} code={code} />
       ))}
       {row.exams.map((score) => (
         <ExamHistory score={score} />
@@ -45,9 +64,12 @@ export function formatHistoryPage(gradebook: Gradebook, row: Row): string {
 interface ProjectProps {
   readonly score: ProjectScore
   readonly gradebook: Gradebook
+  readonly row: Row
+  readonly code: CodeBySubmission
 }
 
-function ProjectHistory({ score, gradebook }: ProjectProps) {
+function ProjectHistory(props: ProjectProps) {
+  const { score, gradebook, row } = props
   const { project, outcome, submissions, best, remarks } = score
   const explanation = describeOutcome(score, gradebook.settings.timeZone)
   const causes = best ? causesOf(best.verdict.tests) : []
@@ -60,7 +82,7 @@ function ProjectHistory({ score, gradebook }: ProjectProps) {
       {explanation !== undefined && <p>{explanation}</p>}
       <ol class="timeline">
         {submissions.map((submission) => (
-          <SubmissionItem submission={submission} score={score} gradebook={gradebook} />
+          <SubmissionItem submission={submission} {...props} />
         ))}
       </ol>
       {remarks.map((remark) => (
@@ -71,12 +93,23 @@ function ProjectHistory({ score, gradebook }: ProjectProps) {
       {causes.map((cause, i) => (
         <Failure cause={cause} isOpen={i === 0} />
       ))}
+      <Comment row={row} project={project} />
     </>
   )
 }
 
-function SubmissionItem({ submission, score, gradebook }: ProjectProps & { readonly submission: Submission }) {
-  const counts = score.outcome.kind === "scored" && submission.id === score.best?.id
+function SubmissionItem({
+  submission,
+  score,
+  gradebook,
+  row,
+  code,
+}: ProjectProps & { readonly submission: Submission }) {
+  const isBest = submission.id === score.best?.id
+  const counts = isBest && score.outcome.kind === "scored"
+
+  const path = codeFolderOf(row.student, score.project.stage)
+  const folder = isBest ? { path, address: toAddress(`../${path}/`) } : undefined
 
   return (
     <li class={counts ? "counts" : undefined}>
@@ -84,7 +117,27 @@ function SubmissionItem({ submission, score, gradebook }: ProjectProps & { reado
         <code>{submission.id}</code> <b>{describeStanding(submission, score)}</b>
       </p>
       <p class="soft">{describeSubmission(submission, score.project, gradebook).join(" ")}</p>
+      {code.has(submission.id) && <Code files={code.get(submission.id)} folder={folder} />}
     </li>
+  )
+}
+
+function Comment({ row, project: { stage } }: { readonly row: Row; readonly project: GradedProject }) {
+  const comment = row.comments.get(stage)
+  if (comment !== undefined) {
+    return (
+      <>
+        <h3>Your comment</h3>
+        <pre>{comment}</pre>
+      </>
+    )
+  }
+
+  return (
+    <p class="soft">
+      To comment, write <code>{`${commentsFolderOf(stage)}/${row.student.folderName}.md`}</code> in the course folder,
+      and run <code>grade</code> again.
+    </p>
   )
 }
 

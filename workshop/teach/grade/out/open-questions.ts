@@ -179,7 +179,7 @@ export function describeProblems(gradebook: Gradebook, problems: readonly RunPro
 
   const questions = [
     {
-      text: 'Python and Go cannot run in the sandbox. Read these submissions, whose archives are in submissions/, and list them under "trusted" in course.yaml. They then run with all your permissions.',
+      text: 'Python and Go cannot run in the sandbox. Read these submissions on their students\' pages in the report, and list them under "trusted" in course.yaml. They then run with all your permissions.',
       cases: withProblem("needs trust").map((submission) => `- ${submission.id} # ${describeWhose(submission)}`),
     },
     {

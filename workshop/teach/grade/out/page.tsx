@@ -31,6 +31,8 @@ export function formatPage(
 ): string {
   const head = (
     <>
+      {/* The pages show text from the submissions. It is escaped, and no script would run even if it were not. */}
+      <meta http-equiv="content-security-policy" content="script-src 'none'" />
       {isLive && <meta http-equiv="refresh" content="10" />}
       {stylesheet === undefined ? <Styles css={pageStyles()} /> : <link rel="stylesheet" href={stylesheet} />}
     </>

@@ -1,8 +1,6 @@
 /** Formats `report.html`, which shows the instructor the whole class, and `wall.html`, which the class may see. */
-import { specOf } from "../../../course/spec.ts"
 import { titleOf } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
-import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import { hasCodeToRun } from "../facts/facts.ts"
 import type { RunProblem } from "../run/run-missing.ts"
@@ -11,16 +9,14 @@ import { cellOf } from "../score/outcome.ts"
 import type { ProjectScore } from "../score/project-score.ts"
 import type { GradedProject } from "../score/submissions.ts"
 import { formatTime } from "../settings/times.ts"
-import { rulesBrokenIn } from "./causes.ts"
-import { historyPath } from "./history-page.tsx"
+import { StudentLink } from "./history-page.tsx"
+import { Obstacles } from "./obstacles.tsx"
 import { notices, openQuestions } from "./open-questions.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
-import { FailedTest, formatPage } from "./page.tsx"
+import { formatPage } from "./page.tsx"
 import { formatCap } from "./safety.ts"
 import { formatOutcome, formatProjectHeading, stateOf, states, type State } from "./sentences.ts"
-import { obstaclesIn, summarize, type Obstacle } from "./statistics.ts"
-
-const maxObstacles = 5
+import { summarize } from "./statistics.ts"
 
 interface SectionProps {
   readonly gradebook: Gradebook
@@ -53,7 +49,9 @@ export function formatReportPage(gradebook: Gradebook, problems: readonly RunPro
       <h2 id="stuck">Where the class is stuck</h2>
       <Obstacles gradebook={gradebook} />
       <h2 id="scores">Scores</h2>
-      <p class="soft">Click a name to see that student's submissions, and why one of them counts.</p>
+      <p class="soft">
+        Click a name or a score to read that student's code, and to see why one of their submissions counts.
+      </p>
       <Scores gradebook={gradebook} />
       <h2 id="collections">Collections</h2>
       <Collections gradebook={gradebook} />
@@ -76,7 +74,7 @@ function OpenQuestions({ gradebook, problems }: SectionProps & { readonly proble
   ))
 }
 
-const classOf = (state: State): string => state.replace(" ", "-")
+const classOf = (state: State): string => state.replaceAll(" ", "-")
 
 function ProjectCard({ gradebook, project }: SectionProps & { readonly project: GradedProject }) {
   const { studentsIn, late, mean } = summarize(gradebook, project)
@@ -105,75 +103,6 @@ function ProjectCard({ gradebook, project }: SectionProps & { readonly project: 
       <p class="soft">{notes.filter(Boolean).join(" · ")}</p>
     </section>
   )
-}
-
-/** The newest project comes first, since that is what the next lecture is about. */
-function Obstacles({ gradebook }: SectionProps) {
-  const sections = gradebook.projects.toReversed().flatMap((project) => {
-    const obstacles = obstaclesIn(gradebook, project).slice(0, maxObstacles)
-    if (obstacles.length === 0) return []
-
-    return (
-      <>
-        <h3>{titleOf(project.stage)}</h3>
-        {obstacles.map((obstacle) => (
-          <ObstacleLine obstacle={obstacle} project={project} classSize={gradebook.rows.length} />
-        ))}
-      </>
-    )
-  })
-  if (sections.length === 0) return <p>Nobody fails a required test in code that they have written.</p>
-
-  return (
-    <>
-      <p class="soft">
-        Failures that break the same rule are counted once, under the first test that shows them. Open a line to see the
-        rule and the students.
-      </p>
-      {sections}
-    </>
-  )
-}
-
-interface ObstacleLineProps {
-  readonly obstacle: Obstacle
-  readonly project: GradedProject
-  readonly classSize: number
-}
-
-function ObstacleLine({ obstacle: { test, students }, project: { stage }, classSize }: ObstacleLineProps) {
-  const broken = rulesBrokenIn(test)
-  const rules = specOf(stage.n).rules.filter(({ number }) => broken.includes(number))
-  const links = students.map((student, i) => (
-    <>
-      {i > 0 && ", "}
-      <StudentLink student={student} anchor={`#project-${stage.n}`} />
-    </>
-  ))
-
-  return (
-    <details class="obstacle">
-      <summary>
-        <span class="share" style={`--share: ${(100 * students.length) / classSize}%`}>
-          {students.length}
-        </span>
-        <span>
-          <FailedTest test={test} />
-        </span>
-      </summary>
-      {rules.map(({ number, text }) => (
-        <p class="rule">
-          <b>Rule {number}.</b> <Prose text={text} />
-        </p>
-      ))}
-      <p>{links}</p>
-    </details>
-  )
-}
-
-function StudentLink({ student, anchor = "" }: { readonly student: Student; readonly anchor?: string }) {
-  const address = historyPath(student).split("/").map(encodeURIComponent).join("/")
-  return <a href={address + anchor}>{formatPerson(student)}</a>
 }
 
 function Scores({ gradebook: { projects, exams, rows, totalPoints } }: SectionProps) {
@@ -208,7 +137,7 @@ function Scores({ gradebook: { projects, exams, rows, totalPoints } }: SectionPr
               {row.total.points > 0 && row.total.points !== totalPoints && <small>of {row.total.points}</small>}
             </td>
             {row.projects.map((score) => (
-              <ProjectCell score={score} />
+              <ProjectCell student={row.student} score={score} />
             ))}
             {row.exams.map((score) => (
               <ExamCell score={score} />
@@ -221,17 +150,19 @@ function Scores({ gradebook: { projects, exams, rows, totalPoints } }: SectionPr
 }
 
 /** The words in a cell say the same as its colour. */
-function ProjectCell({ score }: { readonly score: ProjectScore }) {
+function ProjectCell({ student, score }: { readonly student: Student; readonly score: ProjectScore }) {
   const state = stateOf(score)
-  if (score.outcome.score === undefined) return <td class={classOf(state)}>{state}</td>
+  const hasNumber = score.outcome.score !== undefined
 
   const isLate = state !== "by hand" && (score.best?.lateness.days ?? 0) > 0
   const notes = [state !== "done" && state !== "unfinished" && state, isLate && "late"].filter(Boolean)
   return (
     <td class={classOf(state)}>
-      {state === "done" && "✔ "}
-      {score.outcome.score}
-      {notes.length > 0 && <small>{notes.join(", ")}</small>}
+      <StudentLink student={student} project={score.project}>
+        {state === "done" && "✔ "}
+        {cellOf(score.outcome)}
+        {hasNumber && notes.length > 0 && <small>{notes.join(", ")}</small>}
+      </StudentLink>
     </td>
   )
 }
@@ -307,12 +238,12 @@ export function formatWallPage({ projects, rows }: Gradebook): string {
 }
 
 function WallCell({ score }: { readonly score: ProjectScore }) {
-  const cap = score.best && formatCap(score.best.verdict)
   const state = stateOf(score)
+  const note = state === "does not load" ? state : score.best && formatCap(score.best.verdict)
   return (
     <td class={classOf(state)}>
       {state === "done" && "✔ "}
-      {formatOutcome(score.outcome, score.project.points)} {cap !== undefined && <small>{cap}</small>}
+      {formatOutcome(score.outcome, score.project.points)} {note !== undefined && <small>{note}</small>}
     </td>
   )
 }

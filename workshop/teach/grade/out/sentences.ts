@@ -1,6 +1,7 @@
 /** The sentences about scores and submissions that the feedback, the report and the terminal share. */
 import type { Stage } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
+import { loadErrorIn } from "../run/test-records.ts"
 import type { ReasonToDecide } from "../score/doubt.ts"
 import type { Arrival } from "../score/lateness.ts"
 import type { Outcome } from "../score/outcome.ts"
@@ -23,6 +24,7 @@ export const states = [
   "done",
   "unfinished",
   "unsafe",
+  "does not load",
   "nothing",
   "too late",
   "by hand",
@@ -39,6 +41,7 @@ export function stateOf({ outcome, best, submissions }: ProjectScore): State {
 
   if (!best) return submissions.some(({ standing }) => standing.kind === "closed") ? "too late" : "nothing"
   if (isNotStarted(best.verdict)) return "nothing"
+  if (loadErrorIn(best.verdict.tests) !== undefined) return "does not load"
   if (best.verdict.tests.some(({ unsafe }) => unsafe)) return "unsafe"
   return isDone(best.verdict) ? "done" : "unfinished"
 }

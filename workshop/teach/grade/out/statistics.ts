@@ -1,5 +1,5 @@
 /** Sums up a project for the whole class. */
-import { commonFailureOf } from "../run/test-records.ts"
+import { commonFailureOf, loadErrorIn } from "../run/test-records.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import { roundToHundredths } from "../score/points.ts"
 import type { ProjectScore } from "../score/project-score.ts"
@@ -51,7 +51,8 @@ export interface Obstacle {
 
 /**
  * Finds where the class is stuck, with the most common obstacle first. One mistake fails many tests, so a student
- * counts only for the first test of each cause. Code that is not written, or that does not load, is no obstacle.
+ * counts only for the first test of each cause. Code that is not written is no obstacle, and code that does not load
+ * is stuck on no test in particular: see `loadErrorsIn`.
  */
 export function obstaclesIn(gradebook: Gradebook, project: GradedProject): readonly Obstacle[] {
   const byTest = new Map<string, { test: TestRecord; students: Student[] }>()
@@ -70,4 +71,17 @@ export function obstaclesIn(gradebook: Gradebook, project: GradedProject): reado
   }
 
   return [...byTest.values()].toSorted((a, b) => b.students.length - a.students.length)
+}
+
+export interface LoadError {
+  readonly student: Student
+  readonly error: string
+}
+
+/** Finds the students whose project does not load. */
+export function loadErrorsIn(gradebook: Gradebook, project: GradedProject): readonly LoadError[] {
+  return scoresIn(gradebook, project).flatMap(({ student, best }) => {
+    const error = loadErrorIn(best?.verdict.tests ?? [])
+    return error === undefined ? [] : [{ student, error }]
+  })
 }

@@ -1,13 +1,13 @@
 /**
  * Chooses the earlier projects that a submission is graded on. The reference solutions come first, so that a bug costs
  * points only once. But `workshop test` uses the student's own, and a project may rely on them, for example for a
- * helper. So if it does better on those, that run counts. See ADR 10.
+ * helper. So if it earns more on those, or does not load without them, that run counts. See ADR 10.
  */
 import { isDeepStrictEqual } from "node:util"
 import { removeTempFolder } from "#host/temp-folders"
 import { buildsOn } from "../../../course/imported-stages.ts"
 import { isInAnotherLanguage } from "../../../course/project-files.ts"
-import { categoryOf, groupOf, pointsOf } from "../../../course/required.ts"
+import { categoryOf, groupOf } from "../../../course/required.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { hasCode } from "../../../lib/files.ts"
@@ -20,8 +20,9 @@ import { failuresOf, hasTimedOut, type TestOutcome } from "../../../test-runner/
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { badPathCodes } from "../collect/unpack.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
+import { pointsFor } from "../score/points.ts"
 import { NeedsTrust, type OwnEarlierProjects, type SubmissionGrader } from "./submission-grader.ts"
-import { earnsPoints, requiredAndOptionalIn, toTestRecords } from "./test-records.ts"
+import { toTestRecords } from "./test-records.ts"
 
 /** One run of a whole suite. Verdicts from different runs are never mixed, since no program would have earned them. */
 export interface ChosenRun {
@@ -30,8 +31,8 @@ export interface ChosenRun {
   readonly own?: OwnEarlierProjects
 }
 
-/** The default cap for an unsafe Raft. A result outlives a change to the course's cap, and so must not depend on it. */
-const maxShareIfUnsafe = 0.5
+/** The default bonus and cap. A result outlives a change to the course's own, and so must not depend on them. */
+const defaultScoring = { bonusPercent: 20, unsafeCapPercent: 50 }
 
 /**
  * @param grader  one that uses the reference solutions to the earlier projects
@@ -144,17 +145,8 @@ function isBetter(stage: Stage, run: ChosenRun, best: ChosenRun): boolean {
   // Even if it earns nothing either, this run has the failures that the student sees at home.
   if (loadErrorOf(best) !== undefined) return loadErrorOf(run) !== loadErrorOf(best)
 
-  const earned = earnedIn(stage, run)
-  const toBeat = earnedIn(stage, best)
-  if (earned.requiredShare === toBeat.requiredShare) return earned.points > toBeat.points
-  return earned.requiredShare > toBeat.requiredShare
-}
-
-function earnedIn(stage: Stage, { tests }: ChosenRun): { readonly requiredShare: number; readonly points: number } {
-  const records = toTestRecords(stage, tests)
-  const earning = records.filter(earnsPoints)
-  const share = pointsOf(requiredAndOptionalIn(earning).required) / pointsOf(requiredAndOptionalIn(records).required)
-
-  const isCapped = records.some(({ isSafety, passed }) => isSafety && !passed)
-  return { requiredShare: isCapped ? Math.min(share, maxShareIfUnsafe) : share, points: pointsOf(earning) }
+  // A tie goes to the reference solutions. Two capped runs can differ in how many tests pass only because one bug hides
+  // another, and the feedback would then be about the earlier project's bug.
+  const shareOf = ({ tests }: ChosenRun): number => pointsFor(toTestRecords(stage, tests), defaultScoring).share
+  return shareOf(run) > shareOf(best)
 }

@@ -1,13 +1,17 @@
 /** Runs a suite on a submission's files under a course's settings, and turns the outcome into a result. */
+import { join } from "node:path"
+import { isOptional } from "../../../course/required.ts"
+import { readSpec } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
 import type { After } from "../../../lib/clean-up.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { limitBundler } from "../../../test-runner/compile/node/bundler-process.ts"
 import type { Result, ProjectFiles } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
+import { courseFiles } from "../settings/layout.ts"
 import { addsTests, nothingPrivate, type PrivateTests } from "../settings/private.ts"
 import { gradeOnBestEarlierProjects, type ChosenRun } from "./earlier-projects.ts"
-import { requireUsefulFiles } from "./private-tests.ts"
+import { requireReferenceToPass, requireUsefulFiles } from "./private-tests.ts"
 import { withPublicMessages } from "./secrets.ts"
 import { SubmissionGrader } from "./submission-grader.ts"
 import { toTestRecords } from "./test-records.ts"
@@ -15,7 +19,8 @@ import { toTestRecords } from "./test-records.ts"
 export interface Graders {
   /**
    * Loads a project's suite with the instructor's tests, so that a mistake in them is found before anyone is graded.
-   * @throws UsageError if a private test is invalid, or if the settings drop a test that does not exist
+   * @throws UsageError if a private test is invalid or fails on the reference solution, or if the settings drop a test
+   *   that does not exist
    */
   readonly check: (stage: Stage) => Promise<void>
   /**
@@ -45,14 +50,21 @@ export async function startGraders({ settings, privateTests }: Course, after: Af
 
   async function check(stage: Stage): Promise<void> {
     const tests = await graderFor(false).testsOf(stage)
-    if (privateTests.tests(stage).length > 0) {
-      await requireUsefulFiles(privateTests, stage, await publicGraderFor(false).testsOf(stage))
-    }
+    const dropped = settings.projects[stage.n]?.dropped ?? []
 
-    for (const [i, id] of (settings.projects[stage.n]?.dropped ?? []).entries()) {
+    for (const [i, id] of dropped.entries()) {
       if (tests.some((test) => test.id === id)) continue
       throw settings.errorAt(["projects", String(stage.n), "dropped", i], `project ${stage.n} has no test ${id}`)
     }
+    if (!addsTests(privateTests, stage)) return
+
+    const publicTests = await publicGraderFor(false).testsOf(stage)
+    const files = await requireUsefulFiles(privateTests, stage, publicTests)
+
+    const added = tests.filter(({ id }) => !publicTests.some((test) => test.id === id) && !dropped.includes(id))
+    const bugsFolder = join(privateTests.folder, courseFiles.bugs)
+    const withOrigins = added.map((test) => ({ ...test, origin: files.get(test.id) ?? bugsFolder }))
+    await requireReferenceToPass(graderFor, stage, withOrigins)
   }
 
   async function run(stage: Stage, files: ProjectFiles, isTrusted: boolean): Promise<Result> {
@@ -67,7 +79,15 @@ export async function startGraders({ settings, privateTests }: Course, after: Af
       ? await withPublicMessages(chosen, publicGraderFor(isTrusted), stage, files)
       : toTestRecords(stage, chosen.tests)
 
-    return { tests, hasSecrets, ...(chosen.own && { isOnOwnEarlierProjects: true }) }
+    const required = (await grader.testsOf(stage)).filter((test) => !isOptional(readSpec(stage), test))
+    const needingTrust = isTrusted ? 0 : required.filter(({ startsPrograms }) => startsPrograms).length
+
+    return {
+      tests,
+      hasSecrets,
+      ...(chosen.own && { isOnOwnEarlierProjects: true }),
+      ...(needingTrust > 0 && { needingTrust }),
+    }
   }
 
   return { check, run }

@@ -36,7 +36,7 @@ export class Authors {
 
     const people = worksheets.flatMap(({ rows }) => rows.map(({ person }) => person))
     this.#participants = new Map(people.filter(hasMoodleId).map((person) => [person.id, person]))
-    this.aliases = new Aliases(settings, roster, memberships, (name, path) => this.named(name, path))
+    this.aliases = new Aliases(settings, roster, memberships, (name, path) => this.namedInSettings(name, path))
 
     for (const { entries, project } of collections) {
       const authors = entries.flatMap((entry) => entry.authors)
@@ -133,20 +133,24 @@ export class Authors {
   }
 
   /**
-   * Finds the student that a setting names. The list is empty for somebody who has handed in work but is not on the
-   * roster, so that a student can leave without breaking the settings.
-   * @throws UsageError if the name fits nobody, or several students
+   * Finds the student that a setting or a comment names. The list is empty for somebody who has handed in work but is
+   * not on the roster, so that a student can leave without breaking the settings.
+   * @param errorWith  makes the error to throw if the name fits nobody, or several students
    */
-  named(name: string, path: SettingPath): readonly Student[] {
+  named(name: string, errorWith: (problem: string) => Error): readonly Student[] {
     const students = this.find(name)
     if (students.length > 1) {
-      const candidates = formatSome(students.map(formatPerson))
-      throw this.#settings.errorAt(path, `"${name}" could be ${candidates}; use the id or the email address`)
+      throw errorWith(`"${name}" could be ${formatSome(students.map(formatPerson))}; use the id or the email address`)
     }
 
     const isKnown =
       students.length === 1 || this.#byAuthorsName.has(foldCase(name)) || this.#ignored.has(foldCase(name))
-    if (!isKnown) throw this.#settings.errorAt(path, `nobody in roster.csv has the id, email address or name "${name}"`)
+    if (!isKnown) throw errorWith(`nobody in roster.csv has the id, email address or name "${name}"`)
     return students
+  }
+
+  /** @throws UsageError with the line of the setting */
+  namedInSettings(name: string, path: SettingPath): readonly Student[] {
+    return this.named(name, (problem) => this.#settings.errorAt(path, problem))
   }
 }

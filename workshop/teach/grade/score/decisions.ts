@@ -117,7 +117,7 @@ export class Decisions {
       )
     }
 
-    return { ...extension, students: this.#authors.named(extension.student, [...path, "student"]) }
+    return { ...extension, students: this.#authors.namedInSettings(extension.student, [...path, "student"]) }
   }
 
   #resolveScore(score: HandScore, path: SettingPath): Resolved<HandScore> {
@@ -136,7 +136,7 @@ export class Decisions {
       throw errorAt([...path, "score"], `expected at most the full points and the bonus of ${bonusPercent}%`)
     }
 
-    return { ...score, students: this.#authors.named(score.student, [...path, "student"]) }
+    return { ...score, students: this.#authors.namedInSettings(score.student, [...path, "student"]) }
   }
 
   #resolveTarget<Setting extends Target>(setting: Setting, path: SettingPath): Resolved<Setting> {
@@ -149,7 +149,7 @@ export class Decisions {
     }
 
     const authors = this.#requireSubmission(submission, [...path, "submission"])
-    const students = this.#authors.named(student, [...path, "student"])
+    const students = this.#authors.namedInSettings(student, [...path, "student"])
     if (!students.every((named) => authors.includes(named))) {
       throw errorAt([...path, "submission"], `${student} has not handed in ${submission}; see grade --history`)
     }

@@ -10,6 +10,7 @@ import type { Collection, ExamMarking, Facts, MarkedPaper, Membership, RunId } f
 import type { Course } from "../settings/course-folder.ts"
 import { defaultPoints, type Settings } from "../settings/settings.ts"
 import { Authors } from "./authors.ts"
+import { commentsByStudent, type Comments } from "./comments.ts"
 import { Decisions } from "./decisions.ts"
 import { rowsIn, withMoodleTimes, worksheetFor } from "./moodle-worksheets.ts"
 import { sumOf, type Outcome, type OutOf } from "./outcome.ts"
@@ -37,6 +38,7 @@ export interface Row {
   readonly exams: readonly ExamScore[]
   /** The sum of the projects' scores. */
   readonly total: OutOf
+  readonly comments: Comments
 }
 
 export interface Gradebook {
@@ -54,9 +56,10 @@ export interface Gradebook {
   /** The authors who are not on the roster, and whose work is therefore not scored. */
   readonly unknownAuthors: readonly Person[]
   readonly pathOfUpload: Facts["pathOfUpload"]
+  readonly filesOf: Facts["filesOf"]
 }
 
-/** @throws UsageError with the line of a setting that does not fit the roster or the facts */
+/** @throws UsageError for a setting or a comment that does not fit the roster or the facts */
 export function computeGradebook(course: Course, roster: Roster, stored: Facts): Gradebook {
   const { settings } = course
   const worksheets = [...stored.worksheets, roster.classList]
@@ -81,11 +84,13 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
     }
   })
   const examColumns = exams.map((exam) => ({ exam, points: pointsByStudent(exam, authors) }))
+  const allComments = commentsByStudent(course.comments, { roster, authors, projects })
 
   const rows = roster.students.map((student): Row => {
     const scores = columns.map((scoreOf) => scoreOf(student))
     const examScores = examColumns.map(({ exam, points }) => scoreExam(exam, student, points.get(student), decisions))
-    return { student, projects: scores, exams: examScores, total: totalOf(scores) }
+    const comments = allComments.get(student) ?? new Map()
+    return { student, projects: scores, exams: examScores, total: totalOf(scores), comments }
   })
 
   const examAuthors = facts.markings.flatMap(({ papers }) => papers.map(({ author }) => author))
@@ -102,6 +107,7 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
     collections: facts.collections.map((each) => ({ ...each, voidReason: decisions.whyCollectionIsVoid(each) })),
     unknownAuthors: [...new Map(unknown.map((author) => [formatPerson(author), author])).values()],
     pathOfUpload: facts.pathOfUpload,
+    filesOf: facts.filesOf,
   }
 }
 

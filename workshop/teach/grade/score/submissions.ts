@@ -4,7 +4,7 @@ import type { Student } from "../../people/roster.ts"
 import type { Collection, Facts, Result, RunId } from "../facts/facts.ts"
 import { runIdFor } from "../run/run-id.ts"
 import type { Course } from "../settings/course-folder.ts"
-import type { ProjectSettings } from "../settings/settings.ts"
+import type { ProjectSettings, Settings } from "../settings/settings.ts"
 import type { Decisions } from "./decisions.ts"
 import { doubtAbout, type ReasonToDecide } from "./doubt.ts"
 import {
@@ -43,6 +43,11 @@ export interface Verdict extends Points, Result {
   readonly isInconsistent: boolean
   /** The score, after the late penalty. */
   readonly score: number
+}
+
+/** Whether the run used the student's own earlier projects, and not the reference solutions to them. */
+export function ranOnOwnEarlierProjects({ isOnOwnEarlierProjects }: Result, { earlierProjects }: Settings): boolean {
+  return isOnOwnEarlierProjects === true || earlierProjects === "mine"
 }
 
 type Standing =

@@ -13,6 +13,7 @@ import { readText } from "../../csv.ts"
 import { readClassList } from "../../people/class-list.ts"
 import { isSamePerson, type Person } from "../../people/person.ts"
 import { formatRoster, Roster } from "../../people/roster.ts"
+import { readComments, type CommentFile } from "./comments.ts"
 import { courseFiles } from "./layout.ts"
 import { nothingPrivate, openPrivate, type PrivateTests } from "./private.ts"
 import { defaultPoints, parseSettings, type Settings } from "./settings.ts"
@@ -26,12 +27,13 @@ export interface Course {
   /** The version of the suites that decides the scores: see `suites-version.ts`. */
   readonly suites: SuitesVersion
   readonly privateTests: PrivateTests
+  readonly comments: readonly CommentFile[]
 }
 
 export const settingsPath = (folder: string): string => join(folder, courseFiles.settings)
 
 /**
- * Reads a course's settings and private tests.
+ * Reads a course's settings, private tests and comments.
  * @throws UsageError if there is no course in the folder, or if a setting is wrong
  */
 export function openCourse(folder: string): Course {
@@ -47,7 +49,7 @@ export function openCourse(folder: string): Course {
     throw settings.errorAt(["suites"], `expected a version. For this clone, write "suites: ${formatSuitesSetting()}"`)
   }
 
-  return { folder, settings, suites, privateTests: openPrivate(folder) }
+  return { folder, settings, suites, privateTests: openPrivate(folder), comments: readComments(folder) }
 }
 
 /** Whether this clone's version of a project's suite differs from the course's. */
@@ -88,8 +90,8 @@ export function isCourse(folder: string): boolean {
     throw new UsageError(`${settingsPath(folder)} is missing. Restore it, since no score can be computed without it`)
   }
 
-  const { roster, tests, bugs, questions } = courseFiles
-  const others = names.filter((name) => ![roster, tests, bugs, questions, "README.md"].includes(name))
+  const { roster, comments, tests, bugs, questions } = courseFiles
+  const others = names.filter((name) => ![roster, comments, tests, bugs, questions, "README.md"].includes(name))
   if (others.length === 0) return false
 
   throw new UsageError(
@@ -143,7 +145,7 @@ function formatDefaultSettings(): string {
 /** The default settings, for a run without a course folder. It stores no result, and so needs no version. */
 export function defaultCourse(): Course {
   const settings = parseSettings(courseFiles.settings, "timeZone: UTC")
-  return { folder: "", settings, suites: new Map(), privateTests: nothingPrivate }
+  return { folder: "", settings, suites: new Map(), privateTests: nothingPrivate, comments: [] }
 }
 
 const gitAttributes = `# A fact's name has its checksum, so git must not change line endings.

@@ -3,6 +3,7 @@ export const courseFiles = {
   // What the instructor writes.
   settings: "course.yaml",
   roster: "roster.csv",
+  comments: "comments",
   tests: "tests",
   bugs: "bugs",
   questions: "questions.json",

@@ -11,8 +11,8 @@ export const isData = (path: string): boolean => !/\.[cm]?[jt]sx?\b/i.test(basen
 
 /** Whether a path in the course folder has students' work, names or scores, or the seeds. */
 export function isAboutStudents(path: string): boolean {
-  const { settings, roster, submissions, results, out } = courseFiles
-  return [settings, roster, submissions, results, out].includes(path.split("/")[0] ?? "")
+  const { settings, roster, comments, submissions, results, out } = courseFiles
+  return [settings, roster, comments, submissions, results, out].includes(path.split("/")[0] ?? "")
 }
 
 /**

@@ -39,8 +39,9 @@ const optionalFields = <Shape extends z.ZodRawShape>(shape: Shape) => z.preproce
 
 /** A score that is set by hand, as a share of the points. It thus stays right when a project's points are changed. */
 const scoreError = 'expected a score with its scale, such as "8 of 10", or "excused"'
+const withoutScore = "To comment without changing the score, write a file such as comments/04-the-log/STUDENT.md"
 const share = z
-  .string(scoreError)
+  .string({ error: ({ input }) => (input === undefined ? `${scoreError}. ${withoutScore}` : scoreError) })
   .regex(/^(excused|\d+(\.\d+)? ?(of|\/) ?[1-9]\d*(\.\d+)?)$/, scoreError)
   .transform((score) => {
     if (score === "excused") return score

@@ -71,6 +71,23 @@ describe.skipIf(process.platform === "win32")("the student's own earlier project
     expect(grade.mock.calls.length > 1).toBe(isTried)
   })
 
+  test.each([
+    ["are not used if both runs are capped, although more tests pass", { safety: "fails", isOnOwn: false }],
+    ["are used if they lift the cap", { safety: "passes", isOnOwn: true }],
+  ])("%s", async (_, { safety, isOnOwn }) => {
+    const ids = ["5a.1", "5a.2", "5a.3", "5a.4", "5a.5", "5i.1"]
+    const failure = { kind: "wrong-result", summary: "wrong" } as const
+    const runFailing = (...failing: readonly string[]) =>
+      makeResults(...ids.map((id) => ({ id, rules: [1], failure: failing.includes(id) ? failure : undefined })))
+
+    const onOwn = safety === "fails" ? runFailing("5i.1") : runFailing("5a.2")
+    const grade: SubmissionGrader["grade"] = (_stage, _files, _select, own) =>
+      Promise.resolve(own ? onOwn : runFailing("5a.1", "5i.1"))
+
+    const { own } = await gradeOnBestEarlierProjects({ grade }, parseStage("5"), studentsWork)
+    expect(own !== undefined).toBe(isOnOwn)
+  })
+
   test("need trust for Python only if the project does not load without it", async () => {
     const inTypeScript = [...studentsWork].filter(([path]) => path === replication)
     const mixed = new Map([...referenceSubmission("python"), ...inTypeScript])

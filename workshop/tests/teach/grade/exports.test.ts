@@ -1,8 +1,9 @@
 /** Tests the files that go back to a platform. */
 import { expect, test } from "vitest"
+import { parseCsv } from "../../../teach/csv.ts"
 import { readIdentity, toClassroom50 } from "../../../teach/grade/autograder/classroom50.ts"
 import { formatForCanvas, formatForMoodle } from "../../../teach/grade/out/grades-csv.ts"
-import { collection, entry, gradebookOf, gradeTests, person } from "../../helpers/course.ts"
+import { collection, commentOn, entry, gradebookOf, gradeTests, person } from "../../helpers/course.ts"
 
 const linesOf = (csv = ""): readonly string[] => csv.trim().split("\r\n")
 
@@ -43,12 +44,30 @@ test("each Moodle assignment gets a worksheet with its own identifiers, and the 
   ]
 
   const files = [...formatForMoodle(gradebookOf({ collections }))]
+  const withoutFeedback = (text: string) => parseCsv("", text).map((cells) => cells.slice(0, -1).join())
   const heading = "Identifier,Full name,Grade,Last modified (grade)"
 
-  expect(files.map(([name, text]) => [name, ...linesOf(text)])).toEqual([
+  expect(files.map(([name, text]) => [name, ...withoutFeedback(text)])).toEqual([
     ["moodle-2-3.csv", heading, "Participant 11,ada,7,"],
     ["moodle-4.csv", heading, "Participant 21,ada,7,"],
   ])
+})
+
+test("a worksheet has the summary and the comment for its own projects, as HTML that no student has written", () => {
+  const remarks = ["<img src=x onerror=alert(1)> [a link](https://example.org) was ignored"]
+  const from = (n: number, submission: string) => entry(person("ada", `Participant ${n}`), submission, { remarks })
+  const collections = [
+    collection("2026-10-01", [from(11, "10")], { project: 3 }),
+    collection("2026-10-08", [from(21, "7")]),
+  ]
+  const comments = [commentOn(3, "ada", "Last week's"), commentOn(4, "ada", 'Nice `helper`, and "tidy".\n\nCome by.')]
+
+  const worksheet = formatForMoodle(gradebookOf({ collections, comments })).get("moodle-4.csv") ?? ""
+  const [heading, feedback] = parseCsv("", worksheet).map((cells) => cells.at(-1))
+
+  expect(heading).toBe("Feedback comments")
+  expect(feedback).toMatch(/7 of 10.*rule 1.*4a\.8.*Nice <code>helper<\/code>.*<p>Come by/s)
+  expect(feedback).not.toMatch(/Last week|Project 3|<img|<a /)
 })
 
 test("a result for Classroom 50 has whole numbers, none above its maximum", () => {

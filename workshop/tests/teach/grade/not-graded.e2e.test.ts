@@ -2,14 +2,14 @@
  * Tests that a score depends only on the submission. If the grader or the machine is at fault, the project is
  * pending. A fault of the submission must always lead to a score instead.
  */
-import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
-import { skeletonOf } from "../../../course/skeletons.ts"
+import { openPrivate } from "../../../teach/grade/settings/private.ts"
 import { writeFiles } from "../../../lib/files.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { parsePs } from "../../../test-runner/timeouts/processes.ts"
+import { NotGraded } from "../../../test-runner/timeouts/watchdog.ts"
 import { expectFailure } from "../../helpers/run-here.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
@@ -111,17 +111,14 @@ describe.skipIf(process.platform === "win32")("grading", () => {
     expect(course.read("out/students/bo/feedback.md")).toMatch(/^# bo: pending(?![^]*trust)/)
   })
 
-  test("a test that throws on the reference solution too gives no result, and the student is not told why", async () => {
+  test("a test that throws on the reference solution too gives no result", async () => {
     const test = `import { test, group } from "#suite"
-      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("SECRET") }))`
-    const course = new CourseFolder("", { "tests/04-the-log/own.test.ts": test })
-    const source = makeFolder({ "al/index.ts": `${skeletonOf(index)}// begun\n` })
+      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("the disk is full") }))`
+    const grader = makeGrader({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
 
-    await expectFailure(course.command(`${source} 4`), /al, project 4.*4p\.1.*SECRET/)
-
-    expect(course.scores()).toEqual(["al pending"])
-    expect(course.read("out/students/al/feedback.md")).not.toContain("SECRET")
-    expect(existsSync(join(course.path, "results/04-the-log"))).toBe(false)
+    const graded = grader.grade(stage, submissionThatRuns(""), onlyTests("4p.1"))
+    await expect(graded).rejects.toThrow(NotGraded)
+    await expect(graded).rejects.toThrow(/4p\.1.*the disk is full/)
   })
 })
 

@@ -269,7 +269,7 @@ test.skipIf(process.platform === "win32")("--no-course prints a row for each stu
   cloneInto(source, "ada", makeHost("pushed"))
   writeFiles(source, [[`ada/${logFile}`, correctLog()]])
 
-  const rows = /✔ ada (\d+) of \1 ✘ ben \d+ of \1 4\w\.\d.*✘ cy 0 of \1 .*child_process.*\? dev .*dev\.7z/
+  const rows = /✔ ada (\d+) of \1 ✘ ben \d+ of \1 4\w\.\d.*✘ cy does not load .*child_process.*\? dev .*dev\.7z/
   expect(await expectFailure(`grade ${source} 4 --no-course`, rows)).not.toContain("course.yaml")
-  await expectUsageError(`grade ${source} 4 --no-course --watch`, "--no-course: ")
+  await expectUsageError(`grade ${source} 4 --no-course --no-run`, "--no-course: ")
 })

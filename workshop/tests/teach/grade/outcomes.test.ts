@@ -1,5 +1,6 @@
 /** Tests which states have a number, what a roster tells us, and how the feedback explains a score. */
 import { expect, test } from "vitest"
+import { parseCsv } from "../../../teach/csv.ts"
 import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
 import { formatForCanvas, formatForMoodle, formatGrades } from "../../../teach/grade/out/grades-csv.ts"
@@ -91,9 +92,12 @@ Participant 5,Eve,Submitted for grading,"Friday, 5 February 2027, 9:00 AM"`
   const collections = [collection("2027-02-09", [entry(person("Ada", "Participant 1"), "10")])]
   const files = formatForMoodle(gradebookOf({ roster, collections, settings: `${due}aliases: { Ada: [Ada, Ben] }` }))
 
-  expect(files.get("moodle-4.csv")).toMatch(
-    /\sParticipant 1,Ada,10,\s+Participant 2,Ben,10,\s+Participant 4,Dev,0,\s+$/,
-  )
+  const [, ...rows] = parseCsv("moodle-4.csv", files.get("moodle-4.csv") ?? "")
+  expect(rows.map((cells) => cells.slice(0, 4).join())).toEqual([
+    "Participant 1,Ada,10,",
+    "Participant 2,Ben,10,",
+    "Participant 4,Dev,0,",
+  ])
 })
 
 test("an old worksheet does not make a later version punctual", () => {

@@ -16,7 +16,7 @@ import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeGrader, onlyTests } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { makeResults } from "../../helpers/outcomes.ts"
-import { expectSuccess } from "../../helpers/run-here.ts"
+import { expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
 import { replaced } from "../../helpers/text.ts"
 import { secretSeeds, secretTests as tests } from "./spy.ts"
 
@@ -53,6 +53,24 @@ test("a file that adds no test is an error", async () => {
   const publicTests = await makeGrader().testsOf(stage)
 
   await expect(requireUsefulFiles(privateFolder, stage, publicTests)).rejects.toThrow(testFile)
+})
+
+test.skipIf(isWindows).each([
+  ["expects the wrong value", "assertEqual(1, 2, 'a slip')"],
+  ["throws", "throw new Error('a slip')"],
+])("a private test that %s stops the run before anything is scored", async (_, body) => {
+  const slip = `import { assertEqual, group, test } from "#suite"
+    group("4p", "Own", () => test("4p.1", "x", { rules: [1] }, () => { ${body} }))`
+  const course = new CourseFolder("", { [testFile]: slip })
+  const source = makeFolder({ "al/index.ts": "// work" })
+  const refusal = /extra\.test\.ts.*4p\.1.*a slip/s
+
+  await expectUsageError(course.command(`${source} 4`), refusal)
+  expect(course.results()).toEqual([])
+  expect(filesIn("out", course.path)).toEqual([])
+
+  await expectUsageError(`gradescope ${join(source, "autograder.zip")} 4 --course ${course.path}`, refusal)
+  expect(filesIn(".", source)).toEqual(["al/index.ts"])
 })
 
 const bugFile = "bugs/06-consensus.diff"
@@ -119,7 +137,10 @@ test.skipIf(isWindows)("no student gets the private tests or seeds, until the in
   for (const run of missingRuns(readGradebook(course.path, store))) store.addResult(run, result)
 
   await expectSuccess(course.command("--no-run"), "grades.csv")
-  expect(filesIn("out/students", course.path)).toEqual(["out/students/al/feedback.md"])
+  expect(filesIn("out/students", course.path)).toEqual([
+    "out/students/al/feedback.md",
+    "out/students/al/project-4/projects/04-the-log/index.ts",
+  ])
   expect(course.read("out/students/al/feedback.md")).toMatch(/4p\.1[^]*PUBLIC message/)
   expect(course.read("out/students/al/feedback.md")).not.toContain("SECRET")
 
@@ -132,7 +153,14 @@ test.skipIf(isWindows).each([
   { project: "4", id: "4p.1" },
   { project: "8", id: "8h.13" },
 ])("while the private test $id runs, a submission can read nothing about the class", async ({ project, id }) => {
-  const aboutClass = ["course.yaml", "roster.csv", "submissions/a.zip", "results/a.json", "out/grades.csv"]
+  const aboutClass = [
+    "course.yaml",
+    "roster.csv",
+    "submissions/a.zip",
+    "results/a.json",
+    "comments/04-the-log/a.md",
+    "out/grades.csv",
+  ]
   const folder = makeFolder({
     ...Object.fromEntries(aboutClass.map((file) => [file, "SECRET"])),
     [testFile]: tests,

@@ -1,7 +1,9 @@
 /** Tests the instructor's pages. */
 import { expect, test } from "vitest"
+import type { TestRecord } from "../../../teach/grade/facts/test-record.ts"
 import { formatHistoryPage } from "../../../teach/grade/out/history-page.tsx"
 import { formatReportPage, formatWallPage } from "../../../teach/grade/out/report.tsx"
+import { stateOf } from "../../../teach/grade/out/sentences.ts"
 import { gradeTests } from "../../helpers/course.ts"
 
 const failed = { id: "4e.1", title: "`termAt` is right", rules: [11], points: 1, passed: false }
@@ -19,7 +21,7 @@ test("the report shows where the class is stuck, with the rule, and has no Markd
 })
 
 test("a student's history shows their message as text", () => {
-  const page = formatHistoryPage(gradebook, row)
+  const page = formatHistoryPage(gradebook, row, new Map())
 
   expect(page).toContain("alert(1)")
   expect(page).not.toContain("<script>")
@@ -28,4 +30,33 @@ test("a student's history shows their message as text", () => {
 test("the wall has the scores, but no failed test", () => {
   expect(formatWallPage(gradebook)).toContain("5 of 10")
   expect(formatWallPage(gradebook)).not.toContain("4e.1")
+})
+
+const withoutRule = (id: string, error: string, message = error): TestRecord => {
+  return { ...failed, id, message, blame: { rules: [], error, isFirst: id === "4a.1" } }
+}
+
+test("code that does not load is not called unfinished, and is where its student is stuck", () => {
+  const line = "projects/04-the-log/index.ts:44"
+  const thrown = gradeTests({
+    4: [
+      withoutRule("4a.1", line, "scenario: an empty log\nyour files do not load: <boom>"),
+      withoutRule("4a.2", line, "your files do not load: <boom>"),
+      { ...failed, id: "4j.1", isOptional: true, unwritten: true },
+    ],
+  })
+
+  expect(thrown.row.projects.map(stateOf)).toEqual(["does not load"])
+  expect(formatReportPage(thrown.gradebook, [], false)).toMatch(
+    /id="stuck".*ada<\/a>: your files do not load: &lt;boom/s,
+  )
+  expect(formatWallPage(thrown.gradebook)).toContain("does not load")
+})
+
+test.each<[string, readonly TestRecord[]]>([
+  ["lacks several exports", [withoutRule("4a.1", "no lastIndex"), withoutRule("4a.2", "no termAt")]],
+  ["passes a test", [withoutRule("4a.1", "no lastIndex"), { ...failed, passed: true }]],
+  ["throws in every test", [{ ...failed, blame: { rules: [11], error: "index.ts:7", isFirst: true } }]],
+])("code that %s has loaded", (_, records) => {
+  expect(gradeTests({ 4: records }).row.projects.map(stateOf)).toEqual(["unfinished"])
 })

@@ -11,7 +11,7 @@ import { notices, openQuestions } from "../../../teach/grade/out/open-questions.
 import { describeStanding } from "../../../teach/grade/out/sentences.ts"
 import type { RunProblem } from "../../../teach/grade/run/run-missing.ts"
 import { missingRuns, type Gradebook } from "../../../teach/grade/score/gradebook.ts"
-import { collection, entry, gradebookOf, gradeTests, resultWith } from "../../helpers/course.ts"
+import { collection, commentOn, entry, gradebookOf, gradeTests, resultWith } from "../../helpers/course.ts"
 import { capture } from "../../helpers/run-here.ts"
 import { screen } from "../../helpers/text.ts"
 
@@ -95,7 +95,8 @@ describe("the feedback", () => {
     return screen(formatFeedback(gradebook, row))
   }
 
-  const notLoading = { ...failed, message: "your files do not load: boom" }
+  const blame = { rules: [], error: "boom", isFirst: true }
+  const notLoading = { ...failed, message: "your files do not load: boom", blame }
 
   test.each<[string, readonly TestRecord[]]>([
     ["on a project that is done", [passed]],
@@ -126,6 +127,25 @@ describe("the feedback", () => {
     ["on a score by hand", [], "scores: [{ student: ada, project: 4, score: 8 of 10, reason: An appeal }]"],
   ])("%s", (_, entries, settings) => {
     expect(feedbackIn(classWith(entries, settings))).toMatchSnapshot()
+  })
+
+  test("with a comment", () => {
+    const collections = [collection("2027-02-08", [entry("ada", "10")])]
+    const comments = [commentOn(4, "ada", "Nice helper.\n\n    const same = 0")]
+
+    expect(feedbackIn(gradebookOf({ collections, comments }))).toMatchSnapshot()
+  })
+
+  test.each([
+    ["the reference solutions", {}],
+    ["the student's own earlier projects", { isOnOwnEarlierProjects: true }],
+    ["a sandbox that leaves out tests", { needingTrust: 5 }],
+  ] as const)("on an unsafe project that ran on %s", (_, conditions) => {
+    const tests = [passed, { ...safety, id: "5i.1", unsafe: true }] as const
+    const collections = [collection("2027-02-08", [entry("ada", "a")], { project: 5 })]
+    const results = { a: [{ tests, hasSecrets: false, ...conditions }] }
+
+    expect(feedbackIn(gradebookOf({ collections, results }))).toMatchSnapshot()
   })
 
   test("in Gradescope, if an earlier submission is better", () => {

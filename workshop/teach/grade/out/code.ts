@@ -1,0 +1,80 @@
+/** Selects the code in a submission that an instructor wants to read, and says where it goes in `out/`. */
+import { pathInto } from "../../../course/imported-stages.ts"
+import { isShipped } from "../../../course/skeletons.ts"
+import { stages, type Stage } from "../../../course/stages.ts"
+import { whyPathOrSizeIsRejected } from "../../../test-runner/sandbox/graded-files.ts"
+import type { Student } from "../../people/roster.ts"
+import { isIn } from "../collect/used-files.ts"
+import type { ProjectFiles } from "../facts/facts.ts"
+import type { Gradebook, Row } from "../score/gradebook.ts"
+import { ranOnOwnEarlierProjects, type Submission } from "../score/submissions.ts"
+
+/** The code of some submissions, by their ids. It is `undefined` if this copy of the course folder lacks it. */
+export type CodeBySubmission = ReadonlyMap<string, ProjectFiles | undefined>
+
+/** Reads the code of a student's best submissions, and of those that a score is waiting for. */
+export function readCode(gradebook: Gradebook, { projects }: Row): CodeBySubmission {
+  const entries = projects.flatMap(({ project, best, open }) => {
+    const readable = open.filter(({ standing }) => standing.kind !== "unreadable")
+    const submissions = best ? [best, ...readable] : readable
+    return submissions.map((submission) => [submission.id, codeOf(gradebook, project.stage, submission)] as const)
+  })
+  return new Map(entries)
+}
+
+function codeOf(
+  { filesOf, settings }: Gradebook,
+  stage: Stage,
+  { id, standing }: Submission,
+): ProjectFiles | undefined {
+  const files = filesOf(stage.n, id)
+  if (!files) return undefined
+
+  // Somebody who reads a submission before they trust it must see all that it could run.
+  const mayUseEarlierProjects = !("verdict" in standing) || ranOnOwnEarlierProjects(standing.verdict, settings)
+  return studentsCodeIn(files, stage, { mayUseEarlierProjects })
+}
+
+/**
+ * Returns the files that the student has written or changed, with those of this project first. An earlier project is
+ * left out if the reference solution took its place.
+ */
+export function studentsCodeIn(
+  files: ProjectFiles,
+  stage: Stage,
+  { mayUseEarlierProjects }: { readonly mayUseEarlierProjects: boolean },
+): ProjectFiles {
+  const changed = [...files].filter(([path, bytes]) => !isShipped(path, String(bytes)))
+  const own = changed.filter(([path]) => isIn(path, stage))
+
+  // An import by path can reach a student's helper even in a project that is otherwise the reference solution.
+  const isReplaced = (earlier: Stage): boolean => !own.some(([, bytes]) => pathInto(earlier).test(String(bytes)))
+  const replaced = mayUseEarlierProjects ? [] : stages.slice(0, stage.n - 1).filter(isReplaced)
+
+  const others = changed.filter(([path]) => ![stage, ...replaced].some((project) => isIn(path, project)))
+  return new Map([...own, ...others])
+}
+
+/** The folder in `out/` with the code that counted. */
+export const codeFolderOf = ({ folderName }: Student, { n }: Stage): string => `students/${folderName}/project-${n}`
+
+export const isCodeFolder = (name: string): boolean => /^project-\d+$/.test(name)
+
+const sourceExtension = /\.([cm]?ts|tsx|py|go|txt)$/
+
+/** An editor runs files such as `vitest.config.ts` and `.prettierrc.ts` as soon as it opens their folder. */
+const toolsFile = /(^|\/)\.|\.(config|workspace)\.\w+$/i
+
+/**
+ * Returns the paths to write a submission's files to, below its folder. Any file that a browser, an editor or a double
+ * click might run gets `.txt` at the end.
+ */
+export function withHarmlessPaths(files: ProjectFiles): ProjectFiles {
+  // Collecting refuses other paths, but the archive may have come from somebody else's copy of the course folder.
+  const staysInside = (path: string): boolean =>
+    path.startsWith("projects/") && whyPathOrSizeIsRejected(path, 0) === undefined
+  const isHarmless = (path: string): boolean => sourceExtension.test(path) && !toolsFile.test(path)
+
+  const inside = [...files].filter(([path]) => staysInside(path))
+  return new Map(inside.map(([path, bytes]) => [isHarmless(path) ? path : `${path}.txt`, bytes]))
+}
