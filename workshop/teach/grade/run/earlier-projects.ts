@@ -20,7 +20,7 @@ import { failuresOf, hasTimedOut, type TestOutcome } from "../../../test-runner/
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { badPathCodes } from "../collect/unpack.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
-import { pointsFor } from "../score/points.ts"
+import { pointsFor } from "./share.ts"
 import { NeedsTrust, type OwnEarlierProjects, type SubmissionGrader } from "./submission-grader.ts"
 import { toTestRecords } from "./test-records.ts"
 

@@ -18,7 +18,8 @@ import {
   type Sighting,
 } from "./lateness.ts"
 import type { WorksheetRow } from "./moodle-worksheets.ts"
-import { pointsFor, scoreFor, type Points } from "./points.ts"
+import { pointsFor, type Points } from "../run/share.ts"
+import { scoreFor } from "./points.ts"
 import { haveSameCode } from "./same-code.ts"
 
 /** A project that has been collected, and so has a column in the gradebook. */

@@ -5,7 +5,7 @@ import fc from "fast-check"
 import { afterAll, expect, test } from "vitest"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
 import { stateOf } from "../../../teach/grade/out/sentences.ts"
-import { pointsFor } from "../../../teach/grade/score/points.ts"
+import { pointsFor } from "../../../teach/grade/run/share.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { toTestRecord, withWhatCounts } from "../../../teach/grade/run/test-records.ts"
 import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
@@ -174,5 +174,5 @@ test("the suites have every safety test, required and without points, and the gu
 
   const allBugs = raftMutants().flatMap(({ bugs }) => bugs)
   const listed = allBugs.filter((bug) => bug.scoreCapReason === "too broken to be judged safe")
-  for (const { id } of listed) expect(read("docs/teach/grading.md")).toContain(`\`${id}\``)
+  for (const { id } of listed) expect(read("docs/teach/scores.md")).toContain(`\`${id}\``)
 })
