@@ -38,7 +38,7 @@ export async function gradeOne(
     markings: [],
     memberships: [],
     worksheets: [],
-    filesOf: () => undefined,
+    openSubmission: () => undefined,
     pathOfUpload: () => undefined,
     resultsOf: ({ submission }) => [results.get(submission)].filter((result) => result !== undefined),
   }

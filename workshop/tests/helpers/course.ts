@@ -68,7 +68,12 @@ export function gradebookOf(madeUp: MadeUpCourse): Gradebook {
     return results[submission] ?? (Number.isNaN(passing) ? [] : [resultWith(passing)])
   }
 
-  const withoutFiles = { memberships: [], worksheets: [], filesOf: () => undefined, pathOfUpload: () => undefined }
+  const withoutFiles = {
+    memberships: [],
+    worksheets: [],
+    openSubmission: () => undefined,
+    pathOfUpload: () => undefined,
+  }
   return computeGradebook(course, new Roster(classList), { collections, markings, resultsOf, ...withoutFiles })
 }
 

@@ -99,6 +99,10 @@ export function printSummary(
   const tables = existsSync(out) ? readdirSync(out).filter(isForPlatform) : []
   print(`\nThe report is ${bold(join(out, "report.html"))}`)
   print(`Beside it are ${formatList(["grades.csv", ...tables, "each student's feedback and code in students/"])}`)
+
+  const comments = gradebook.rows.reduce((sum, row) => sum + row.comments.size, 0)
+  if (comments > 0) print(`The feedback has ${count(comments, "comment")} of yours.`)
+
   if (tables.some((name) => name.startsWith("canvas-project-"))) {
     print("canvas.csv leaves out whoever lacks one of the scores, so import the files for single projects too.")
   }

@@ -10,6 +10,12 @@ import { testRecord } from "./test-record.ts"
 /** A submission's files, keyed by paths that start with `projects/`. */
 export type ProjectFiles = ReadonlyMap<string, Buffer>
 
+/** The same, but each file is decompressed only when it is read. */
+export type PackedFiles = ReadonlyMap<string, () => Buffer>
+
+export const readAllFiles = (files: PackedFiles): ProjectFiles =>
+  new Map([...files].map(([path, read]) => [path, read()]))
+
 /** The places where work can be found that its student may not have meant to hand in, or may not have written. */
 export const doubtfulPlaces = ["never pushed", "shared repository", "other branch", "misplaced file"] as const
 
@@ -112,7 +118,7 @@ export interface Facts {
   /** The versions of the roster that were Moodle's grading worksheets, which have the times of submissions. */
   readonly worksheets: readonly ClassList[]
   /** Returns `undefined` if this copy of the course folder lacks the submission. */
-  readonly filesOf: (project: number, submission: string) => ProjectFiles | undefined
+  readonly openSubmission: (project: number, submission: string) => PackedFiles | undefined
   readonly pathOfUpload: (entry: Entry) => string | undefined
   /** There are several results if two machines ran the same submission. They are in the same order everywhere. */
   readonly resultsOf: (run: RunId) => readonly Result[]

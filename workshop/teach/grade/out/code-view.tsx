@@ -20,7 +20,7 @@ export function Code({ files, folder }: CodeProps) {
   return (
     <div class="code">
       {[...files].map(([path, bytes]) => (
-        <File path={path} text={String(bytes)} />
+        <File path={path} text={String(bytes)} isOpen={files.size === 1} />
       ))}
       {folder && (
         <p class="soft">
@@ -31,13 +31,13 @@ export function Code({ files, folder }: CodeProps) {
   )
 }
 
-function File({ path, text }: { readonly path: string; readonly text: string }) {
+function File({ path, text, isOpen }: { readonly path: string; readonly text: string; readonly isOpen: boolean }) {
   const lines = withUnixLines(text).trimEnd().split("\n")
 
   return (
-    <details>
+    <details open={isOpen}>
       <summary>
-        Read <b>{path}</b> <span class="soft">({count(lines.length, "line")})</span>
+        <b>{path}</b> <span class="soft">({count(lines.length, "line")})</span>
       </summary>
       <pre>
         {lines.map((line) => (

@@ -5,7 +5,7 @@ import { stages, type Stage } from "../../../course/stages.ts"
 import { whyPathOrSizeIsRejected } from "../../../test-runner/sandbox/graded-files.ts"
 import type { Student } from "../../people/roster.ts"
 import { isIn } from "../collect/used-files.ts"
-import type { ProjectFiles } from "../facts/facts.ts"
+import type { PackedFiles, ProjectFiles } from "../facts/facts.ts"
 import type { Gradebook, Row } from "../score/gradebook.ts"
 import { ranOnOwnEarlierProjects, type Submission } from "../score/submissions.ts"
 
@@ -23,11 +23,11 @@ export function readCode(gradebook: Gradebook, { projects }: Row): CodeBySubmiss
 }
 
 function codeOf(
-  { filesOf, settings }: Gradebook,
+  { openSubmission, settings }: Gradebook,
   stage: Stage,
   { id, standing }: Submission,
 ): ProjectFiles | undefined {
-  const files = filesOf(stage.n, id)
+  const files = openSubmission(stage.n, id)
   if (!files) return undefined
 
   // Somebody who reads a submission before they trust it must see all that it could run.
@@ -40,25 +40,28 @@ function codeOf(
  * left out if the reference solution took its place.
  */
 export function studentsCodeIn(
-  files: ProjectFiles,
+  files: PackedFiles,
   stage: Stage,
   { mayUseEarlierProjects }: { readonly mayUseEarlierProjects: boolean },
 ): ProjectFiles {
-  const changed = [...files].filter(([path, bytes]) => !isShipped(path, String(bytes)))
-  const own = changed.filter(([path]) => isIn(path, stage))
+  // Most of a submission is earlier projects, which would take longer to decompress than the rest of a run.
+  function changedAmong(isWanted: (path: string) => boolean) {
+    const wanted = [...files].filter(([path]) => isWanted(path)).map(([path, read]) => [path, read()] as const)
+    return wanted.filter(([path, bytes]) => !isShipped(path, String(bytes)))
+  }
+
+  const own = changedAmong((path) => isIn(path, stage))
 
   // An import by path can reach a student's helper even in a project that is otherwise the reference solution.
   const isReplaced = (earlier: Stage): boolean => !own.some(([, bytes]) => pathInto(earlier).test(String(bytes)))
   const replaced = mayUseEarlierProjects ? [] : stages.slice(0, stage.n - 1).filter(isReplaced)
 
-  const others = changed.filter(([path]) => ![stage, ...replaced].some((project) => isIn(path, project)))
+  const others = changedAmong((path) => ![stage, ...replaced].some((project) => isIn(path, project)))
   return new Map([...own, ...others])
 }
 
 /** The folder in `out/` with the code that counted. */
 export const codeFolderOf = ({ folderName }: Student, { n }: Stage): string => `students/${folderName}/project-${n}`
-
-export const isCodeFolder = (name: string): boolean => /^project-\d+$/.test(name)
 
 const sourceExtension = /\.([cm]?ts|tsx|py|go|txt)$/
 

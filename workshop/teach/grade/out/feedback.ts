@@ -18,7 +18,7 @@ import {
   formatOutcome,
   formatProjectHeading,
 } from "./sentences.ts"
-import { describeDifferencesAtHome, describeUncounted, formatPassed } from "./test-counts.ts"
+import { describeCounts } from "./test-counts.ts"
 
 /** The room for the list of projects, so that it fits on a screen of 24 lines and 80 columns. */
 const screen = { lines: 22, columns: 78 }
@@ -134,11 +134,7 @@ function formatSummary(settings: Settings, { project }: ProjectScore, best: Grad
   ]
 
   const steps = describeArithmetic(best, project, settings).map((step) => `- ${step}`)
-  const counts = [
-    `${formatPassed(best.verdict.tests)} required tests pass.`,
-    ...describeDifferencesAtHome(project.stage, best.verdict, settings),
-    ...describeUncounted(best.verdict.tests, project),
-  ]
+  const counts = describeCounts(best.verdict, project, settings)
   const paragraphs = [sentences.filter(Boolean).join(" "), counts.join(" "), steps.join("\n")]
   return paragraphs.filter(Boolean).map((paragraph) => `${paragraph}\n`)
 }

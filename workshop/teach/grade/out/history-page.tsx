@@ -46,8 +46,8 @@ export function formatHistoryPage(gradebook: Gradebook, row: Row, code: CodeBySu
   const content = (
     <>
       <p class="soft">
-        Total: {formatOutcome(row.total.outcome, row.total.points)}. This page shows your private tests, so it is not
-        for the student.
+        Total: {formatOutcome(row.total.outcome, row.total.points)}. This page is not for the student, since it would
+        show them any private tests.
       </p>
       {row.projects.map((score) => (
         <ProjectHistory score={score} gradebook={gradebook} row={row} code={code} />

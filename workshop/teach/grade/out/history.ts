@@ -6,6 +6,7 @@ import type { GradedProject, Submission } from "../score/submissions.ts"
 import { formatTime } from "../settings/times.ts"
 import { describeArithmetic } from "./arithmetic.ts"
 import { describeTiming } from "./sentences.ts"
+import { describeCounts } from "./test-counts.ts"
 
 /** Returns the facts about a submission, as sentences. */
 export function describeSubmission(
@@ -30,6 +31,7 @@ export function describeSubmission(
   if ("verdict" in standing) {
     const { verdict } = standing
     if (verdict.isOnOwnEarlierProjects) sentences.push("It ran on the student's own earlier projects.")
+    sentences.push(...describeCounts(verdict, project, settings))
     sentences.push(...describeArithmetic({ ...submission, verdict }, project, settings))
     if (verdict.isInconsistent) sentences.push("Two runs gave different verdicts, and the better one is used.")
   }

@@ -35,8 +35,8 @@ export function Obstacles({ gradebook }: { readonly gradebook: Gradebook }) {
   return (
     <>
       <p class="soft">
-        Failures that break the same rule are counted once, under the first test that shows them. Open a line to see the
-        rule and the students.
+        Failures that break the same rule are counted once, under the first test that shows them. One mistake can break
+        several rules, so the same students can be in several lines. Open a line to see the rule and the students.
       </p>
       {sections}
     </>

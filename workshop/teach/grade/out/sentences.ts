@@ -91,7 +91,8 @@ export function describeUndecided({ standing, sighting }: Submission): string {
     "misplaced file": misplaced,
     "voided before": "the work has the same code as a submission that was set aside",
     "marked late": "Canvas says that the work was late, but not how late",
-    "late in Moodle": "the work seems late in Moodle's worksheet, whose times do not fit the course's deadline",
+    "late in Moodle":
+      "the work seems late in Moodle's worksheet, but its time and its status there do not both fit the course's deadline",
     "after the deadline": "work has turned up since a collection after the deadline, and its time is not known",
   }
   return descriptions[standing.doubt]

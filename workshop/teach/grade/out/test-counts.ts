@@ -9,7 +9,7 @@ import { memoize } from "../../../lib/memoize.ts"
 import { root } from "../../../lib/root.ts"
 import { count, formatList, formatSome } from "../../../lib/text/style.ts"
 import type { TestRecord } from "../facts/test-record.ts"
-import { requiredAndOptionalIn } from "../run/test-records.ts"
+import { loadErrorIn, requiredAndOptionalIn } from "../run/test-records.ts"
 import { isDone, isNotStarted } from "../score/project-score.ts"
 import { ranOnOwnEarlierProjects, type GradedProject, type Verdict } from "../score/submissions.ts"
 import type { Settings } from "../settings/settings.ts"
@@ -18,6 +18,17 @@ import type { Settings } from "../settings/settings.ts"
 export function formatPassed(tests: readonly TestRecord[]): string {
   const { required } = requiredAndOptionalIn(tests)
   return `${countPassed(required)} of ${required.length}`
+}
+
+/** Says how many required tests pass, and why neither the count at home nor the points need agree with that. */
+export function describeCounts(verdict: Verdict, project: GradedProject, settings: Settings): readonly string[] {
+  if (loadErrorIn(verdict.tests) !== undefined) return []
+
+  return [
+    `${formatPassed(verdict.tests)} required tests pass.`,
+    ...describeUncounted(verdict.tests, project),
+    ...describeDifferencesAtHome(project.stage, verdict, settings),
+  ]
 }
 
 const buildsOnEarlierProjects = memoize((stage: Stage) => importedStages(stage, root, "solutions").length > 0)
@@ -30,7 +41,7 @@ export function describeDifferencesAtHome(stage: Stage, verdict: Verdict, settin
   const isOnReference = buildsOnEarlierProjects(stage) && !ranOnOwnEarlierProjects(verdict, settings)
   const sentences = [
     !isDone(verdict) &&
-      "At home, fewer may pass, because `workshop test` skips slow tests while an earlier step fails.",
+      "`workshop test` may show fewer passes, because it skips slow tests while an earlier step fails.",
     isOnReference &&
       `The earlier projects were the reference solutions, as in \`workshop test ${stage.n} --on reference\`.`,
     needingTrust > 0 && `The sandbox leaves out the ${count(needingTrust, "test")} that start programs.`,
@@ -39,7 +50,7 @@ export function describeDifferencesAtHome(stage: Stage, verdict: Verdict, settin
 }
 
 /** Says which tests the instructor has added or dropped, and which earn no points. */
-export function describeUncounted(tests: readonly TestRecord[], { settings }: GradedProject): readonly string[] {
+function describeUncounted(tests: readonly TestRecord[], { settings }: GradedProject): readonly string[] {
   const { required } = requiredAndOptionalIn(tests)
   const added = required.filter(({ isPrivate }) => isPrivate).length
   const withoutPoints = required.filter(({ points }) => points === 0)
@@ -49,8 +60,8 @@ export function describeUncounted(tests: readonly TestRecord[], { settings }: Gr
 
   const unusual = [
     added > 0 && `${count(added, "private test")} by your instructor`,
-    safety > 0 && `${count(safety, "safety test")} (no points, only for the cap)`,
-    others > 0 && `${count(others, "test")} of code that the skeleton already has (no points)`,
+    safety > 0 && `${count(safety, "safety test")} without points`,
+    others > 0 && `${count(others, "test")} without points, of code that the skeleton already has`,
   ].filter((kind) => kind !== false)
 
   const sentences = [

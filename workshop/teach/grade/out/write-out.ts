@@ -2,13 +2,15 @@
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"
-import { filesIn, hasCode } from "../../../lib/files.ts"
+import { stages } from "../../../course/stages.ts"
+import { hasCode } from "../../../lib/files.ts"
 import type { Student } from "../../people/roster.ts"
 import { badPathCodes } from "../collect/unpack.ts"
+import type { ProjectFiles } from "../facts/facts.ts"
 import type { RunProblem } from "../run/run-missing.ts"
-import type { Gradebook } from "../score/gradebook.ts"
+import type { Gradebook, Row } from "../score/gradebook.ts"
 import { recordChanges, type ScoreChange } from "./changes.ts"
-import { codeFolderOf, isCodeFolder, readCode, withHarmlessPaths } from "./code.ts"
+import { codeFolderOf, readCode, withHarmlessPaths } from "./code.ts"
 import { formatFeedback } from "./feedback.ts"
 import { formatForCanvas, formatForMoodle, formatGrades, isForPlatform } from "./grades-csv.ts"
 import { formatHistoryPage, historyPath, historyStylesPath } from "./history-page.tsx"
@@ -25,24 +27,71 @@ export interface OutOptions {
 /** @returns the scores that differ from those that were in the folder */
 export function writeOut(out: string, gradebook: Gradebook, options: OutOptions): readonly ScoreChange[] {
   const changes = recordChanges(out, gradebook)
-  writeIfChanged(out, "grades.csv", formatGrades(gradebook))
+  const files = filesAboutClass(gradebook, options)
 
   // Removing comes first, since on macOS and Windows, a student's old folder `ada` is also their new folder `Ada`.
-  const { ours, submitted } = filesFor(gradebook, options)
-  removeOutdated(out, new Set([...ours.keys(), ...submitted.keys()]))
+  removeOutdated(out, gradebook, new Set(files.keys()))
 
-  for (const [path, text] of ours) writeIfChanged(out, path, text)
+  for (const [path, text] of files) writeIfChanged(out, path, text)
+  for (const row of gradebook.rows) writeAboutStudent(out, gradebook, row)
 
-  for (const [path, bytes] of submitted) {
+  return changes
+}
+
+function filesAboutClass(gradebook: Gradebook, { problems, isLive }: OutOptions): ReadonlyMap<string, string> {
+  const addresses = gradebook.rows.map(({ student }) => `${student.folderName}\t${student.email ?? ""}\n`)
+  const files = new Map([
+    ["grades.csv", formatGrades(gradebook)],
+    ["report.html", formatReportPage(gradebook, problems, isLive)],
+    ["addresses.tsv", addresses.join("")],
+    ["clones.tsv", formatClones(gradebook)],
+    [historyStylesPath, pageStyles()],
+    ...formatForCanvas(gradebook),
+    ...formatForMoodle(gradebook),
+  ])
+
+  if (isLive) files.set("wall.html", formatWallPage(gradebook))
+  return files
+}
+
+function writeAboutStudent(out: string, gradebook: Gradebook, row: Row): void {
+  const code = readCode(gradebook, row)
+  writeIfChanged(out, `students/${row.student.folderName}/feedback.md`, formatFeedback(gradebook, row))
+  writeIfChanged(out, historyPath(row.student), formatHistoryPage(gradebook, row, code))
+
+  for (const stage of stages) {
+    const best = row.projects.find(({ project }) => project.stage === stage)?.best
+    const files = (best && code.get(best.id)) ?? new Map()
+    replaceCode(out, codeFolderOf(row.student, stage), withHarmlessPaths(files))
+  }
+}
+
+function replaceCode(out: string, folder: string, files: ProjectFiles): void {
+  const paths = [...files.keys()].map((path) => `${folder}/${path}`)
+  removeAllBut(paths, out, folder)
+
+  for (const [path, bytes] of files) {
     try {
-      writeIfChanged(out, path, bytes)
+      writeIfChanged(out, `${folder}/${path}`, bytes)
     } catch (error) {
       // One student's odd path must not cost the class its report. Their page in it still shows the file.
       if (!hasCode(error, badPathCodes)) throw error
     }
   }
+}
 
-  return changes
+/** Removes a file or folder unless it is one of `paths` or leads to one, and does the same for whatever is in it. */
+function removeAllBut(paths: readonly string[], out: string, path: string): void {
+  const found = statSync(join(out, path), { throwIfNoEntry: false })
+  const belongsToAnotherRun = found?.isFile() && path.endsWith(".tmp")
+  if (!found || belongsToAnotherRun) return
+
+  const isWanted = found.isDirectory() ? paths.some((each) => each.startsWith(`${path}/`)) : paths.includes(path)
+  if (!isWanted) {
+    rmSync(join(out, path), { recursive: true, force: true })
+  } else if (found.isDirectory()) {
+    for (const name of readdirSync(join(out, path))) removeAllBut(paths, out, `${path}/${name}`)
+  }
 }
 
 function writeIfChanged(out: string, path: string, content: string | Buffer): void {
@@ -55,41 +104,6 @@ function writeIfChanged(out: string, path: string, content: string | Buffer): vo
   // into it. Windows, where `exam mark` also runs, would refuse to replace such a file.
   const invitesEdits = path === "grades.csv" || path.startsWith("students/")
   if (invitesEdits && process.platform !== "win32") chmodSync(file, 0o444)
-}
-
-/** The contents of `out/`, by their paths in it. */
-interface OutFiles {
-  readonly ours: ReadonlyMap<string, string>
-  /** The students' code. They have chosen these paths, below the folder for each project's code. */
-  readonly submitted: ReadonlyMap<string, Buffer>
-}
-
-function filesFor(gradebook: Gradebook, { problems, isLive }: OutOptions): OutFiles {
-  const addresses = gradebook.rows.map(({ student }) => `${student.folderName}\t${student.email ?? ""}\n`)
-  const ours = new Map([
-    ["report.html", formatReportPage(gradebook, problems, isLive)],
-    ["addresses.tsv", addresses.join("")],
-    ["clones.tsv", formatClones(gradebook)],
-    [historyStylesPath, pageStyles()],
-    ...formatForCanvas(gradebook),
-    ...formatForMoodle(gradebook),
-  ])
-  if (isLive) ours.set("wall.html", formatWallPage(gradebook))
-
-  const submitted = new Map<string, Buffer>()
-  for (const row of gradebook.rows) {
-    const code = readCode(gradebook, row)
-    ours.set(`students/${row.student.folderName}/feedback.md`, formatFeedback(gradebook, row))
-    ours.set(historyPath(row.student), formatHistoryPage(gradebook, row, code))
-
-    for (const { project, best } of row.projects) {
-      const files = (best && code.get(best.id)) ?? new Map()
-      const folder = codeFolderOf(row.student, project.stage)
-      for (const [path, bytes] of withHarmlessPaths(files)) submitted.set(`${folder}/${path}`, bytes)
-    }
-  }
-
-  return { ours, submitted }
 }
 
 /**
@@ -108,27 +122,20 @@ function formatClones({ collections, authors }: Gradebook): string {
   return [...lines.values()].join("")
 }
 
-/** Removes what we wrote earlier and would not write now, so that nobody sends or reads old scores or old code. */
-function removeOutdated(out: string, written: ReadonlySet<string>): void {
+/** Removes what we wrote earlier and would not write now, so that nobody sends or uploads old scores. */
+function removeOutdated(out: string, { rows }: Gradebook, aboutClass: ReadonlySet<string>): void {
   const namesIn = (folder: string): readonly string[] =>
-    statSync(join(out, folder), { throwIfNoEntry: false })?.isDirectory() ? readdirSync(join(out, folder)) : []
-
-  // A folder goes as a whole, since the next submission may have a file of that name, or spell it in another case.
-  function outdatedIn(studentsFolder: string): readonly string[] {
-    if (!written.has(`${studentsFolder}/feedback.md`)) return [studentsFolder]
-
-    const codeFolders = namesIn(studentsFolder)
-      .filter(isCodeFolder)
-      .map((name) => `${studentsFolder}/${name}`)
-    return codeFolders.filter((folder) => filesIn(folder, out).some((path) => !written.has(path)))
-  }
+    existsSync(join(out, folder)) ? readdirSync(join(out, folder)) : []
+  const aboutStudents = new Set(rows.flatMap(({ student }) => [historyPath(student), `students/${student.folderName}`]))
 
   const outdated = [
-    ...namesIn(".").filter((name) => isForPlatform(name) && !written.has(name)),
+    ...namesIn(".").filter((name) => isForPlatform(name) && !aboutClass.has(name)),
     ...namesIn("history")
       .map((name) => `history/${name}`)
-      .filter((path) => path.endsWith(".html") && !written.has(path)),
-    ...namesIn("students").flatMap((name) => outdatedIn(`students/${name}`)),
+      .filter((path) => path.endsWith(".html") && !aboutStudents.has(path)),
+    ...namesIn("students")
+      .map((name) => `students/${name}`)
+      .filter((path) => !aboutStudents.has(path)),
   ]
   for (const path of outdated) rmSync(join(out, path), { recursive: true, force: true })
 }

@@ -56,7 +56,7 @@ export interface Gradebook {
   /** The authors who are not on the roster, and whose work is therefore not scored. */
   readonly unknownAuthors: readonly Person[]
   readonly pathOfUpload: Facts["pathOfUpload"]
-  readonly filesOf: Facts["filesOf"]
+  readonly openSubmission: Facts["openSubmission"]
 }
 
 /** @throws UsageError for a setting or a comment that does not fit the roster or the facts */
@@ -107,7 +107,7 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
     collections: facts.collections.map((each) => ({ ...each, voidReason: decisions.whyCollectionIsVoid(each) })),
     unknownAuthors: [...new Map(unknown.map((author) => [formatPerson(author), author])).values()],
     pathOfUpload: facts.pathOfUpload,
-    filesOf: facts.filesOf,
+    openSubmission: facts.openSubmission,
   }
 }
 

@@ -7,13 +7,13 @@ import { isForwarder, isGiven } from "../../../course/project-files.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { isUnchanged } from "../collect/recognize.ts"
 import { usageOf } from "../collect/used-files.ts"
-import type { Facts, ProjectFiles } from "../facts/facts.ts"
+import { readAllFiles, type Facts, type PackedFiles } from "../facts/facts.ts"
 
-export function haveSameCode({ filesOf }: Facts, stage: Stage, a: string, b: string): boolean {
+export function haveSameCode({ openSubmission }: Facts, stage: Stage, a: string, b: string): boolean {
   if (a === b) return true
 
-  const first = filesOf(stage.n, a)
-  const second = filesOf(stage.n, b)
+  const first = openSubmission(stage.n, a)
+  const second = openSubmission(stage.n, b)
   if (!first || !second) return false
 
   const code = codeIn(first, stage)
@@ -21,8 +21,8 @@ export function haveSameCode({ filesOf }: Facts, stage: Stage, a: string, b: str
 }
 
 /** What the student has written for this project and uses in it, without comments and layout. */
-function codeIn(files: ProjectFiles, stage: Stage): string {
-  const texts = [...usageOf(stage, files).used].flatMap(([path, bytes]) => {
+function codeIn(files: PackedFiles, stage: Stage): string {
+  const texts = [...usageOf(stage, readAllFiles(files)).used].flatMap(([path, bytes]) => {
     const text = String(bytes)
     const isOwn = !isGiven(path) && !isUnchanged(stage, bytes) && !isForwarder(text)
 

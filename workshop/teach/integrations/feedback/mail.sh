@@ -13,4 +13,5 @@ printf '%s\n' "$lines" | while IFS=$tab read -r name address; do
 done
 printf '%s\n' "$lines" | while IFS=$tab read -r name address; do
   mail -s "Raft: your feedback" "$address" < "$grades/students/$name/feedback.md"
+  echo "sent to $address"
 done

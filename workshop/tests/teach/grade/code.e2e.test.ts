@@ -90,7 +90,8 @@ describe("the code of project 5", () => {
       [`${replication}/index.ts`]: index,
       "projects/helpers.ts": "// mine",
     })
-    return [...studentsCodeIn(files, parseStage("5"), { mayUseEarlierProjects }).keys()]
+    const packed = new Map([...files].map(([path, bytes]) => [path, () => bytes]))
+    return [...studentsCodeIn(packed, parseStage("5"), { mayUseEarlierProjects }).keys()]
   }
 
   test("has neither provided files nor a project that the reference solution has replaced", () => {
