@@ -1,7 +1,7 @@
 /** Formats the instructor's page about one student: every submission, and the best one's failures and code. */
 import type { ComponentChildren } from "preact"
 import { titleOf } from "../../../course/stages.ts"
-import { formatSome } from "../../../lib/text/style.ts"
+import { count, formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import type { ExamScore, Gradebook, Row } from "../score/gradebook.ts"
@@ -11,7 +11,7 @@ import { commentsFolderOf } from "../settings/comments.ts"
 import { causesOf, type Cause } from "./causes.ts"
 import { Code } from "./code-view.tsx"
 import { codeFolderOf, type CodeBySubmission } from "./code.ts"
-import { describeSubmission } from "./history.ts"
+import { describeOrigin, describeScoring } from "./history.ts"
 import { Prose } from "../../../pages/shared/prose.tsx"
 import { FailedTest, formatPage } from "./page.tsx"
 import { describeOutcome, describeStanding, formatOutcome } from "./sentences.ts"
@@ -90,6 +90,7 @@ function ProjectHistory(props: ProjectProps) {
           <Prose text={remark} />
         </p>
       ))}
+      {causes.length > 0 && <h3>{count(causes.flat().length, "failed test")}, grouped by their likely cause</h3>}
       {causes.map((cause, i) => (
         <Failure cause={cause} isOpen={i === 0} />
       ))}
@@ -116,7 +117,14 @@ function SubmissionItem({
       <p>
         <code>{submission.id}</code> <b>{describeStanding(submission, score)}</b>
       </p>
-      <p class="soft">{describeSubmission(submission, score.project, gradebook).join(" ")}</p>
+      <p class="soft">{describeOrigin(submission, gradebook).join(" ")}</p>
+      <ul class="scoring">
+        {describeScoring(submission, score.project, gradebook).map((sentence) => (
+          <li>
+            <Prose text={sentence} />
+          </li>
+        ))}
+      </ul>
       {code.has(submission.id) && <Code files={code.get(submission.id)} folder={folder} />}
     </li>
   )

@@ -8,12 +8,17 @@ import { describeArithmetic } from "./arithmetic.ts"
 import { describeTiming } from "./sentences.ts"
 import { describeCounts } from "./test-counts.ts"
 
-/** Returns the facts about a submission, as sentences. */
+/** Returns all facts about a submission, as sentences. */
 export function describeSubmission(
   submission: Submission,
   project: GradedProject,
-  { settings, pathOfUpload }: Gradebook,
+  gradebook: Gradebook,
 ): readonly string[] {
+  return [...describeOrigin(submission, gradebook), ...describeScoring(submission, project, gradebook)]
+}
+
+/** Says where a submission is from, when it came, and whose it is. */
+export function describeOrigin(submission: Submission, { settings, pathOfUpload }: Gradebook): readonly string[] {
   const { timeZone, trusted } = settings
   const { id, sighting, foundIn, standing } = submission
   const { collection, entry, students } = sighting
@@ -28,16 +33,27 @@ export function describeSubmission(
   if (students.length > 1) sentences.push(`It is the work of ${formatList(students.map(formatPerson))}.`)
   if (trusted.includes(id)) sentences.push("It is trusted, and runs outside the sandbox.")
 
-  if ("verdict" in standing) {
-    const { verdict } = standing
-    if (verdict.isOnOwnEarlierProjects) sentences.push("It ran on the student's own earlier projects.")
-    sentences.push(...describeCounts(verdict, project, settings))
-    sentences.push(...describeArithmetic({ ...submission, verdict }, project, settings))
-    if (verdict.isInconsistent) sentences.push("Two runs gave different verdicts, and the better one is used.")
-  }
-
   const upload = pathOfUpload(entry)
   if (upload !== undefined) sentences.push(`As it came: ${upload}`)
 
   return sentences.filter((sentence) => sentence !== "")
+}
+
+/** Says how a submission's tests lead to its score. Empty if it has not run. */
+export function describeScoring(
+  submission: Submission,
+  project: GradedProject,
+  { settings }: Gradebook,
+): readonly string[] {
+  const { standing } = submission
+  if (!("verdict" in standing)) return []
+
+  const { verdict } = standing
+  const sentences = [
+    verdict.isOnOwnEarlierProjects === true && "It ran on the student's own earlier projects.",
+    ...describeCounts(verdict, project, settings),
+    ...describeArithmetic({ ...submission, verdict }, project, settings),
+    verdict.isInconsistent && "Two runs gave different verdicts, and the better one is used.",
+  ]
+  return sentences.filter((sentence) => sentence !== false)
 }

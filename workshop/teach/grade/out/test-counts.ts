@@ -63,9 +63,11 @@ function describeUncounted(tests: readonly TestRecord[], { settings }: GradedPro
     safety > 0 && `${count(safety, "safety test")} without points`,
     others > 0 && `${count(others, "test")} without points, of code that the skeleton already has`,
   ].filter((kind) => kind !== false)
+  const rest = `, which leaves ${required.length - withoutPoints.length} to count`
 
   const sentences = [
-    unusual.length > 0 && `The ${required.length} include ${formatList(unusual)}.`,
+    unusual.length > 0 &&
+      `The ${required.length} include ${formatList(unusual)}${withoutPoints.length > 0 ? rest : ""}.`,
     trivial.length > 0 &&
       `Code that does nothing passes ${formatSome(trivial)} too, so such a test counts as passed only once a related one does.`,
     settings.dropped.length > 0 && `Not counted, for anybody: ${settings.dropped.join(", ")}.`,
