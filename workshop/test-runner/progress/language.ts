@@ -1,7 +1,7 @@
 /** Sets up a project in Python or Go. Its TypeScript files then only forward calls to the student's program. */
 import { cpSync } from "node:fs"
 import { basename, join, readText } from "#host/files"
-import { filesIn } from "../../lib/files.ts"
+import { filesIn, readTexts } from "../../lib/files.ts"
 import { languageOf } from "../../course/project-files.ts"
 import { readSkeletons, type Skeletons } from "../../course/skeletons.ts"
 import { folder, stages, kvServerStage, systemStage, type Stage } from "../../course/stages.ts"
@@ -105,6 +105,14 @@ export function addLanguageSupport(language: string, sourceRoot = root): void {
   cpSync(join(root, templates, language), to, { recursive: true, force: false })
   cpSync(join(root, templates, "bridge.ts"), join(to, "bridge.ts"))
   cpSync(join(root, templates, "pipe"), join(to, "pipe"), { recursive: true })
+}
+
+/** The files that `addLanguageSupport` copies, by their paths from the root. They include each project's skeleton. */
+export function languageSupportFiles(language: string): ReadonlyMap<string, string> {
+  const from = join(root, templates)
+  const shared = readTexts(["bridge.ts", ...filesIn("pipe", from)], from)
+  const own = readTexts(filesIn(".", join(from, language)), join(from, language))
+  return new Map([...own, ...shared].map(([path, text]) => [`projects/${language}/${path}`, text]))
 }
 
 /**

@@ -1,7 +1,10 @@
 /** Selects the code in a submission that an instructor wants to read, and says where it goes in `out/`. */
 import { pathInto } from "../../../course/imported-stages.ts"
-import { isShipped } from "../../../course/skeletons.ts"
+import { languages } from "../../../course/project-files.ts"
+import { isShipped, withUnixLines } from "../../../course/skeletons.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
+import { memoize } from "../../../lib/memoize.ts"
+import { languageSupportFiles } from "../../../test-runner/progress/language.ts"
 import { whyPathOrSizeIsRejected } from "../../../test-runner/sandbox/graded-files.ts"
 import type { Student } from "../../people/roster.ts"
 import { isIn } from "../collect/used-files.ts"
@@ -47,7 +50,7 @@ export function studentsCodeIn(
   // Most of a submission is earlier projects, which would take longer to decompress than the rest of a run.
   function changedAmong(isWanted: (path: string) => boolean) {
     const wanted = [...files].filter(([path]) => isWanted(path)).map(([path, read]) => [path, read()] as const)
-    return wanted.filter(([path, bytes]) => !isShipped(path, String(bytes)))
+    return wanted.filter(([path, bytes]) => !isAsProvided(path, String(bytes)))
   }
 
   const own = changedAmong((path) => isIn(path, stage))
@@ -58,6 +61,16 @@ export function studentsCodeIn(
 
   const others = changedAmong((path) => ![stage, ...replaced].some((project) => isIn(path, project)))
   return new Map([...own, ...others])
+}
+
+const supportFilesIn = memoize(languageSupportFiles)
+
+function isAsProvided(path: string, text: string): boolean {
+  const language = languages.find((each) => path.startsWith(`projects/${each}/`))
+  if (language === undefined) return isShipped(path, text)
+
+  const provided = supportFilesIn(language).get(path)
+  return provided !== undefined && withUnixLines(provided) === withUnixLines(text)
 }
 
 /** The folder in `out/` with the code that counted. */

@@ -8,6 +8,7 @@ import { filesIn } from "../../../lib/files.ts"
 import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
 import type { ProjectFiles } from "../../../teach/grade/facts/facts.ts"
 import { studentsCodeIn, withHarmlessPaths } from "../../../teach/grade/out/code.ts"
+import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { collection, entry } from "../../helpers/course.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -18,6 +19,11 @@ const replication = "projects/05-log-replication"
 
 const toFiles = (texts: Readonly<Record<string, string>>): ProjectFiles =>
   new Map(Object.entries(texts).map(([path, text]) => [path, Buffer.from(text)]))
+
+function codeIn(files: ProjectFiles, project: string, options = { mayUseEarlierProjects: false }): ProjectFiles {
+  const packed = new Map([...files].map(([path, bytes]) => [path, () => bytes]))
+  return studentsCodeIn(packed, parseStage(project), options)
+}
 
 describe("a student's folder", () => {
   const codeOf = (course: CourseFolder) => filesIn(".", join(course.path, "out/students/ada/project-4"))
@@ -90,8 +96,7 @@ describe("the code of project 5", () => {
       [`${replication}/index.ts`]: index,
       "projects/helpers.ts": "// mine",
     })
-    const packed = new Map([...files].map(([path, bytes]) => [path, () => bytes]))
-    return [...studentsCodeIn(packed, parseStage("5"), { mayUseEarlierProjects }).keys()]
+    return [...codeIn(files, "5", { mayUseEarlierProjects }).keys()]
   }
 
   test("has neither provided files nor a project that the reference solution has replaced", () => {
@@ -102,6 +107,16 @@ describe("the code of project 5", () => {
     expect(pathsIn("// mine", { mayUseEarlierProjects: true })).toContain(`${log}/index.ts`)
     expect(pathsIn('import "../04-the-log/index.ts"')).toContain(`${log}/index.ts`)
   })
+})
+
+test("the code in Python has our bridge only if the student has changed it", () => {
+  const bridge = "projects/python/bridge.ts"
+  const pathsIn = (files: ProjectFiles) => [...codeIn(files, "4").keys()]
+  const submission = referenceSubmission("python")
+
+  expect(pathsIn(submission)).toContain("projects/python/the_log.py")
+  expect(pathsIn(submission).filter((path) => /bridge|pipe|main/.test(path))).toEqual([])
+  expect(pathsIn(new Map([...submission, [bridge, Buffer.from("// mine")]]))).toContain(bridge)
 })
 
 test.each([
