@@ -1,5 +1,6 @@
 /** Tests the instructor's pages. */
 import { expect, test } from "vitest"
+import { withLoadErrorsMarked } from "../../../teach/grade/facts/older-facts.ts"
 import type { TestRecord } from "../../../teach/grade/facts/test-record.ts"
 import { formatHistoryPage } from "../../../teach/grade/out/history-page.tsx"
 import { formatReportPage, formatWallPage } from "../../../teach/grade/out/report.tsx"
@@ -59,4 +60,15 @@ test.each<[string, readonly TestRecord[]]>([
   ["throws in every test", [{ ...failed, blame: { rules: [11], error: "index.ts:7", isFirst: true } }]],
 ])("code that %s has loaded", (_, records) => {
   expect(gradeTests({ 4: records }).row.projects.map(stateOf)).toEqual(["unfinished"])
+})
+
+test.each([
+  ["does not load", "index.ts:4: a syntax error", "index.ts:4: a syntax error"],
+  ["does not load", "your files do not load: boom", "scenario: an empty log\nyour files do not load: boom"],
+  ["unfinished", "scenario: an empty log\nboom", "scenario: a long log\nboom"],
+])("a result of release 6.1.0 is shown as %j if its messages are %j and %j", (state, ...messages) => {
+  const blame = { rules: [11], error: "index.ts:4", isFirst: false }
+  const old = { tests: messages.map((message) => ({ ...failed, message, blame })), hasSecrets: false }
+
+  expect(gradeTests({ 4: withLoadErrorsMarked(old).tests }).row.projects.map(stateOf)).toEqual([state])
 })
