@@ -1,5 +1,5 @@
 /** Writes a course's folder `out/` from the gradebook. Everything in it is replaced each time. */
-import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"
 import { stages } from "../../../course/stages.ts"
@@ -82,7 +82,8 @@ function replaceCode(out: string, folder: string, files: ProjectFiles): void {
 
 /** Removes a file or folder unless it is one of `paths` or leads to one, and does the same for whatever is in it. */
 function removeAllBut(paths: readonly string[], out: string, path: string): void {
-  const found = statSync(join(out, path), { throwIfNoEntry: false })
+  // A link is removed and not followed, since what it leads to is not ours to delete.
+  const found = lstatSync(join(out, path), { throwIfNoEntry: false })
   const belongsToAnotherRun = found?.isFile() && path.endsWith(".tmp")
   if (!found || belongsToAnotherRun) return
 

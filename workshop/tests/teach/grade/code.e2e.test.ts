@@ -1,5 +1,5 @@
 /** Tests that the instructor gets the code that counted, and that it can do no harm in `out/`. */
-import { rmSync, statSync } from "node:fs"
+import { rmSync, statSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { skeletonOf } from "../../../course/skeletons.ts"
@@ -49,6 +49,20 @@ describe("a student's folder", () => {
 
     const modes = filesIn("out/students", course.path).map((path) => statSync(join(course.path, path)).mode & 0o222)
     expect(modes).toEqual([0, 0])
+  })
+
+  test.skipIf(process.platform === "win32")("loses a link in it, but not the files behind the link", async () => {
+    const course = new CourseFolder()
+    const notes = makeFolder({ "oral.md": "" })
+    await course.collect(makeFolder({ "ada/index.ts": workPassing(7) }))
+
+    const linked = join(course.path, "out/students/ada/project-4", log)
+    rmSync(linked, { recursive: true })
+    symlinkSync(notes, linked)
+    await expectSuccess(course.command("--no-run"), "grades.csv")
+
+    expect(filesIn(".", notes)).toEqual(["oral.md"])
+    expect(codeOf(course)).toEqual([`${log}/index.ts`])
   })
 
   test("keeps the files of a hostile archive inside, and the page shows them only as text", async () => {
