@@ -82,8 +82,8 @@ const sourceExtension = /\.([cm]?ts|tsx|py|go|txt)$/
 const toolsFile = /(^|\/)\.|\.(config|workspace)\.\w+$/i
 
 /**
- * Returns the paths to write a submission's files to, below its folder. Any file that a browser, an editor or a double
- * click might run gets `.txt` at the end.
+ * Returns the paths to write a submission's files to, below its folder. Whatever is not TypeScript, Python, Go
+ * or plain text gets `.txt` at the end, so that a browser does not run it. So do the tools' files.
  */
 export function withHarmlessPaths(files: ProjectFiles): ProjectFiles {
   // Collecting refuses other paths, but the archive may have come from somebody else's copy of the course folder.

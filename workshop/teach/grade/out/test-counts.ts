@@ -26,6 +26,7 @@ export function describeCounts(verdict: Verdict, project: GradedProject, setting
 
   return [
     `${formatPassed(verdict.tests)} required tests pass.`,
+    ...describeIncluded(verdict.tests),
     ...describeUncounted(verdict.tests, project),
     ...describeDifferencesAtHome(project.stage, verdict, settings),
   ]
@@ -49,25 +50,31 @@ export function describeDifferencesAtHome(stage: Stage, verdict: Verdict, settin
   return sentences.filter((sentence) => sentence !== false)
 }
 
-/** Says which tests the instructor has added or dropped, and which earn no points. */
-function describeUncounted(tests: readonly TestRecord[], { settings }: GradedProject): readonly string[] {
+/** Says which of the required tests are the instructor's own, and which earn no points, if any. */
+function describeIncluded(tests: readonly TestRecord[]): readonly string[] {
   const { required } = requiredAndOptionalIn(tests)
   const added = required.filter(({ isPrivate }) => isPrivate).length
   const withoutPoints = required.filter(({ points }) => points === 0)
   const safety = withoutPoints.filter(({ isSafety }) => isSafety).length
   const others = withoutPoints.length - safety
-  const trivial = tests.filter(({ isTrivialPass, points }) => isTrivialPass && points > 0).map(({ id }) => id)
 
-  const unusual = [
+  const kinds = [
     added > 0 && `${count(added, "private test")} by your instructor`,
     safety > 0 && `${count(safety, "safety test")} without points`,
     others > 0 && `${count(others, "test")} without points, of code that the skeleton already has`,
   ].filter((kind) => kind !== false)
-  const rest = `, which leaves ${required.length - withoutPoints.length} to count`
+  if (kinds.length === 0) return []
+
+  const included = `The ${required.length} include ${formatList(kinds)}`
+  if (withoutPoints.length === 0) return [`${included}.`]
+  return [`${included}, which leaves ${required.length - withoutPoints.length} to count.`]
+}
+
+/** Says which passes have earned nothing, and which tests the instructor has dropped. */
+function describeUncounted(tests: readonly TestRecord[], { settings }: GradedProject): readonly string[] {
+  const trivial = tests.filter(({ isTrivialPass, points }) => isTrivialPass && points > 0).map(({ id }) => id)
 
   const sentences = [
-    unusual.length > 0 &&
-      `The ${required.length} include ${formatList(unusual)}${withoutPoints.length > 0 ? rest : ""}.`,
     trivial.length > 0 &&
       `Code that does nothing passes ${formatSome(trivial)} too, so such a test counts as passed only once a related one does.`,
     settings.dropped.length > 0 && `Not counted, for anybody: ${settings.dropped.join(", ")}.`,

@@ -6,12 +6,13 @@ import type { Stage } from "../../../course/stages.ts"
 import type { After } from "../../../lib/clean-up.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { limitBundler } from "../../../test-runner/compile/node/bundler-process.ts"
+import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import type { Result, ProjectFiles } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
 import { courseFiles } from "../settings/layout.ts"
 import { addsTests, nothingPrivate, type PrivateTests } from "../settings/private.ts"
 import { gradeOnBestEarlierProjects, type ChosenRun } from "./earlier-projects.ts"
-import { requireReferenceToPass, requireUsefulFiles } from "./private-tests.ts"
+import { requireFairTests, requireUsefulFiles } from "./private-tests.ts"
 import { withPublicMessages } from "./secrets.ts"
 import { SubmissionGrader } from "./submission-grader.ts"
 import { toTestRecords } from "./test-records.ts"
@@ -56,15 +57,22 @@ export async function startGraders({ settings, privateTests }: Course, after: Af
       if (tests.some((test) => test.id === id)) continue
       throw settings.errorAt(["projects", String(stage.n), "dropped", i], `project ${stage.n} has no test ${id}`)
     }
+
     if (!addsTests(privateTests, stage)) return
 
+    const counted = tests.filter(({ id }) => !dropped.includes(id))
+    await checkPrivateTests(stage, counted)
+  }
+
+  /** @param tests  all that count in the project, both ours and the instructor's */
+  async function checkPrivateTests(stage: Stage, tests: readonly TestInfo[]): Promise<void> {
     const publicTests = await publicGraderFor(false).testsOf(stage)
     const files = await requireUsefulFiles(privateTests, stage, publicTests)
 
-    const added = tests.filter(({ id }) => !publicTests.some((test) => test.id === id) && !dropped.includes(id))
+    const added = tests.filter(({ id }) => !publicTests.some((test) => test.id === id))
     const bugsFolder = join(privateTests.folder, courseFiles.bugs)
     const withOrigins = added.map((test) => ({ ...test, origin: files.get(test.id) ?? bugsFolder }))
-    await requireReferenceToPass(graderFor, stage, withOrigins)
+    await requireFairTests(graderFor, stage, withOrigins)
   }
 
   async function run(stage: Stage, files: ProjectFiles, isTrusted: boolean): Promise<Result> {

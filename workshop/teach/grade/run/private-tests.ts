@@ -60,7 +60,7 @@ interface PrivateTest extends TestInfo {
  * @param graderFor  returns a grader with the course's tests and seeds, which runs outside the sandbox if it may trust
  * @throws UsageError if one fails
  */
-export async function requireReferenceToPass(
+export async function requireFairTests(
   graderFor: (trust: boolean) => SubmissionGrader,
   stage: Stage,
   tests: readonly PrivateTest[],
