@@ -4,16 +4,14 @@
  */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { readFileSync } from "node:fs"
 import { basename, join, relative } from "node:path"
-import { deserialize, serialize } from "node:v8"
 import * as z from "zod"
-import { writeAtomically } from "#host/files"
 import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { filesIn, hashFiles, readFiles, writeFiles, type Files } from "../../lib/files.ts"
-import { root, stateFolder } from "../../lib/root.ts"
+import { root } from "../../lib/root.ts"
 import { UsageError } from "../../lib/usage-error.ts"
+import { readCache, writeCache } from "../../lib/value-cache.ts"
 import { optimizeLater } from "../../test-runner/process/node-options.ts"
 import { repositoryUrl } from "./repository.ts"
 import { formatFilePage } from "./source-pages.ts"
@@ -28,27 +26,18 @@ const builtBook = z.object({
 
 export type Book = z.infer<typeof builtBook>
 
-const savedBookPath = join(stateFolder, "book.bin")
+const cacheName = "book"
 
 /** Returns the book that `buildAndSaveBook` has made from these sources, if it has. */
 export function savedBook(sources: Files): Book | undefined {
-  const saved = readSavedBook()
+  const saved = builtBook.safeParse(readCache(cacheName)).data
   return saved?.sourceHash === sourceHashOf(sources) ? saved : undefined
 }
 
 export async function buildAndSaveBook(sources: Files): Promise<Book> {
   const book = await buildBook(sources)
-  writeAtomically(savedBookPath, serialize(book))
+  writeCache(cacheName, book)
   return book
-}
-
-function readSavedBook(): Book | undefined {
-  try {
-    return builtBook.parse(deserialize(readFileSync(savedBookPath)))
-  } catch {
-    // The cache file does not exist, or a newer Node has written it in a format that this Node cannot read.
-    return undefined
-  }
 }
 
 /** The folders whose code and pictures decide how the sources are rendered. */

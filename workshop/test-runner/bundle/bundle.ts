@@ -5,11 +5,11 @@
 import { isBuiltin } from "node:module"
 import { pathToFileURL } from "node:url"
 import type * as esbuild from "esbuild"
-import { basename, dirname, exists, join } from "#host/files"
+import { basename, dirname, join } from "#host/files"
 import { commandIn } from "../../languages/pipe/command.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf } from "../../course/project-files.ts"
-import { cachedBundle } from "../../lib/bundle-cache.js"
+import { bundleInto } from "../../lib/bundle-cache.js"
 import { stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root, stateFolder } from "../../lib/root.ts"
@@ -215,14 +215,13 @@ function zodInOneFile(): Promise<string> {
 
 async function bundleZod(): Promise<string> {
   const folder = join(stateFolder, "zod")
-  await cachedBundle(root, folder, "", async () => {
+  const isBundled = await bundleInto(root, folder, async () => {
     const stdin = { contents: 'export * from "zod"\nexport { default } from "zod"', resolveDir: root }
     const { build } = await import("esbuild")
     return await build({ ...bundleDefaults, stdin, outdir: folder, minify: true, metafile: true, write: false })
   })
 
-  const file = join(folder, "stdin.mjs")
-  return exists(file) ? file : join(root, "node_modules/zod/index.js")
+  return isBundled ? join(folder, "stdin.mjs") : join(root, "node_modules/zod/index.js")
 }
 
 /** @throws UsageError with the bundler's first error */

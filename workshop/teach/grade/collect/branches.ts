@@ -1,10 +1,11 @@
 /** Finds the submissions of a class that shares one git repository, in which each student has a branch. */
+import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { parseKit } from "../../../course/sealed/kit-info.ts"
 import { kitFile } from "../../../course/stages.ts"
 import { hashOf } from "../../../lib/files.ts"
-import { git, remoteRef } from "../../../lib/git.ts"
+import { git, remoteRef, tryGit } from "../../../lib/git.ts"
 import { stateFolder } from "../../../lib/root.ts"
 import { formatList, oneLine } from "../../../lib/text/style.ts"
 import { archiveWork, describeNestedRepository, fetchInto, hasProjects, type Origin } from "./git-origin.ts"
@@ -13,14 +14,18 @@ import type { IsStudent, Source } from "./source.ts"
 
 const courseBranches = ["HEAD", "main", "master"]
 
+/** Our copy of a repository. It is kept, so that its reflog remembers what was on `main` before a force push. */
+export const mirrorOf = (address: string): string => join(stateFolder, "mirrors", hashOf(address).slice(0, 16))
+
 /**
  * Fetches a class's shared repository, and returns each branch as one student's work.
  * @param scratch  a folder for archives of the branches
  * @throws UsageError if it cannot be fetched
  */
 export function findInBranches(origin: Origin, scratch: string, isStudent: IsStudent): Source {
-  // The mirror is kept, so that its reflog remembers what was on `main` before a force push.
-  const mirror = join(stateFolder, "mirrors", hashOf(origin.address).slice(0, 16))
+  const mirror = mirrorOf(origin.address)
+  removeIfDamaged(mirror)
+
   const fetchError = fetchInto(mirror, origin, `+refs/heads/*:${remoteRef("*")}`)
   if (fetchError !== undefined) {
     throw new UsageError(`${origin.address} cannot be fetched, so nothing was collected: ${fetchError}`)
@@ -44,6 +49,14 @@ export function findInBranches(origin: Origin, scratch: string, isStudent: IsStu
   const skipped = branches.map(({ name }) => name).filter((name) => !work.some((found) => found.name === name))
   const warnings = [...describeWorkOnMain(mirror, work), ...describeAuthors(mirror, work)]
   return { work, skipped, warnings, fetched: [origin.address], released: releasedOnMain(mirror) }
+}
+
+/** Git does not fetch an object again that it believes it has, so damage would count against the students' branches. */
+function removeIfDamaged(mirror: string): void {
+  if (!existsSync(mirror)) return
+
+  const isIntact = tryGit(mirror, ["--git-dir=.", "fsck", "--no-dangling"]) !== undefined
+  if (!isIntact) rmSync(mirror, { recursive: true, force: true })
 }
 
 /** The numbers of the projects whose reference solutions the kit on `main` has released to the students. */

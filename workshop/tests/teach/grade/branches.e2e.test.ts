@@ -1,8 +1,9 @@
 /** Tests the submissions of a class that shares a repository, with a branch for each student. */
-import { writeFileSync } from "node:fs"
+import { rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { beforeAll, expect, onTestFinished, test } from "vitest"
+import { mirrorOf } from "../../../teach/grade/collect/branches.ts"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import { resultOf } from "../../../teach/together/page.tsx"
@@ -13,7 +14,7 @@ import {
   type StudentOutcome,
 } from "../../../teach/together/together.ts"
 import { parseStages } from "../../../course/stages.ts"
-import { writeFiles } from "../../../lib/files.ts"
+import { filesIn, writeFiles } from "../../../lib/files.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { skeletonIn } from "../../../test-runner/progress/language.ts"
 import { person } from "../../helpers/course.ts"
@@ -88,6 +89,19 @@ test("a branch with work by two authors is reported, and so is work on the branc
     expect.stringContaining("cat (Dan, Cat)"),
     expect.stringContaining("Eve (eve, fay)"),
   ])
+})
+
+test.each(["HEAD", "objects/"])("the copy of the repository is fetched anew if its %s is damaged", (damaged) => {
+  const [address = ""] = findSubmissions(clone).fetched
+  const mirror = mirrorOf(address)
+  for (const path of filesIn(".", mirror).filter((file) => file.startsWith(damaged))) {
+    rmSync(join(mirror, path)) // git makes its objects read-only
+    writeFileSync(join(mirror, path), "")
+  }
+
+  const ben = findSubmissions(clone).work.at(-1) ?? expect.fail("ben not found")
+
+  expect(readSubmission(ben, parseStages("7")).files.get(election)?.toString()).toBe("// by Ben")
 })
 
 test("without a network, nothing is collected, since an old copy would prove nothing", () => {

@@ -6,6 +6,7 @@ import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
+import { filesIn, readFiles, writeFiles } from "../../../../lib/files.ts"
 import type { OutcomeJson } from "../../../../test-runner/run/outcome.ts"
 import { LightClone } from "../../../helpers/clone.ts"
 import { expectFailure, expectSuccess, expectUsageError } from "../../../helpers/run-here.ts"
@@ -95,6 +96,21 @@ test("an unwritable folder is reported in one line", async () => {
   expect(code).toBe(1)
   expect(err).toMatch(/^workshop: .*\n$/)
   expect(err).toContain(`${stateFolder} `)
+})
+
+test.each([
+  ["emptied", () => ""],
+  ["partly overwritten with zeros", (contents: Buffer) => contents.fill(0, contents.length >> 1)],
+])("the caches are made again if their files are %s", async (_, damage) => {
+  const runTests = () => clone.inSubprocess("test", "1a", "--subject", "reference", "--json", "-")
+  await runTests()
+
+  // A damaged record of a bundle's origin would make the command rebuild it in any case.
+  const cacheFiles = filesIn(".workshop", clone.path).filter((path) => !path.endsWith("/origin.json"))
+  const damaged = [...readFiles(cacheFiles, clone.path)].map(([path, contents]) => [path, damage(contents)] as const)
+  writeFiles(clone.path, damaged)
+
+  expect(await runTests()).toMatchObject({ code: 0, err: "" })
 })
 
 test("a deleted project leads to reset", async () => {
