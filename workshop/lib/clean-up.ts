@@ -45,6 +45,17 @@ export async function withCleanUp<T>(work: (after: After) => Promise<T>): Promis
   }
 }
 
+/** Runs synchronous work to its end, even if the user presses Ctrl-C meanwhile. Such a signal is then dropped. */
+export function withoutInterrupts(work: () => void): void {
+  // A signal ends the process at once only if nobody listens for it, and listeners run only when the process is idle.
+  const stop = beforeInterrupt(() => Promise.resolve())
+  try {
+    work()
+  } finally {
+    stop()
+  }
+}
+
 async function cleanUpAll(): Promise<void> {
   interrupted = true
   for (const cleanup of running.toReversed()) await cleanup()

@@ -9,14 +9,20 @@ interface GitOptions {
   readonly input?: string
   /** If set, git is stopped after this time, and fails where it would ask for a password. */
   readonly timeoutMs?: number
+  /** Whether git runs apart from the terminal, which otherwise sends Ctrl-C to git as well as to this process. */
+  readonly isDetached?: boolean
 }
+
+/** On Windows, a hidden process has a console of its own. Elsewhere, a detached one has its own session. */
+const detachment = (): object => (process.platform === "win32" ? { windowsHide: true } : { detached: true })
 
 /**
  * Runs git in a folder and returns its output. If this process was started by a git hook, the hook's repository is
  * ignored.
  * @throws Error whose message ends with git's error message
  */
-export function git(cwd: string, args: readonly string[], { index, input, timeoutMs }: GitOptions = {}): string {
+export function git(cwd: string, args: readonly string[], options: GitOptions = {}): string {
+  const { index, input, timeoutMs, isDetached = false } = options
   const env = { ...process.env, GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: index }
   return execFileSync("git", args, {
     cwd,
@@ -26,6 +32,7 @@ export function git(cwd: string, args: readonly string[], { index, input, timeou
     encoding: "utf8",
     stdio: "pipe",
     maxBuffer: maxOutputBytes,
+    ...(isDetached && detachment()),
   }).trim()
 }
 

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { withoutInterrupts } from "../../lib/clean-up.ts"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { planUpdate, type UpdatePlan } from "./plan.ts"
@@ -45,31 +46,42 @@ export function applyUpdate(
   const plan = planUpdate(repository, courseCommit, isGenerated)
   if (plan.changes.size === 0) return plan
 
-  // For `git update-index`, mode 0 removes a path. The dummy hash must be as long as a real one.
-  const removal = { mode: "0", hash: "0".repeat(courseCommit.length) }
-  const input = [...plan.changes].map(([path, { mode, hash } = removal]) => `${mode} ${hash}\t${path}\0`).join("")
-  const stageChanges = (options: { readonly index?: string }): void => {
-    git(repository, ["update-index", "-z", "--index-info"], { ...options, input })
-  }
-
   // Build the commit in a temporary index, so that it includes nothing that the student has staged.
   const tree = treeFrom(repository, (index) => {
     git(repository, ["read-tree", "HEAD"], { index })
-    stageChanges({ index })
+    git(repository, stageEntries, { index, input: indexEntriesFor(plan, courseCommit) })
   })
   const commit = commitFor(repository, tree, courseCommit)
 
-  // If this is interrupted, every file is still a version from the course, so the next update finishes the job.
-  stageChanges({}) // now in the real index
+  // With half of its files updated, the command might not start, and then it could not finish the update either.
+  withoutInterrupts(() => {
+    checkOut(repository, plan, commit)
+  })
+  return plan
+}
+
+const stageEntries = ["update-index", "-z", "--index-info"]
+
+/** The input for `stageEntries`. Mode 0 removes a path, with a dummy hash that must be as long as a real one. */
+function indexEntriesFor({ changes }: UpdatePlan, anyHash: string): string {
+  const removal = { mode: "0", hash: "0".repeat(anyHash.length) }
+  return [...changes].map(([path, { mode, hash } = removal]) => `${mode} ${hash}\t${path}\0`).join("")
+}
+
+/** Makes the planned changes in the index and on disk, and moves `HEAD` to the commit that has them. */
+function checkOut(repository: string, plan: UpdatePlan, commit: string): void {
+  const runGit = (args: readonly string[], input = ""): string => git(repository, args, { input, isDetached: true })
+
+  runGit(stageEntries, indexEntriesFor(plan, commit))
+
   const written: string[] = []
   for (const [path, version] of plan.changes) {
     if (version) written.push(`${path}\0`)
     else rmSync(join(repository, path), { force: true })
   }
-  git(repository, ["checkout-index", "--force", "--index", "-z", "--stdin"], { input: written.join("") })
+  runGit(["checkout-index", "--force", "--index", "-z", "--stdin"], written.join(""))
 
-  git(repository, ["update-ref", "-m", "workshop update", "HEAD", commit])
-  return plan
+  runGit(["update-ref", "-m", "workshop update", "HEAD", commit])
 }
 
 /** Returns the tree that `fill` puts into an empty index. */

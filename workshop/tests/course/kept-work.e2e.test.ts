@@ -1,9 +1,12 @@
 /** Tests that an update loses nothing that a student has written. `update.e2e.test.ts` runs the commands. */
+import { spawn } from "node:child_process"
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
+import { root } from "../../lib/root.ts"
+import { runToEnd } from "../helpers/clone.ts"
 import { commit, log, publish, read, skeletons, startClass, update, type Texts } from "./small-course.ts"
 
 const replication = "projects/05-log-replication/index.ts"
@@ -65,4 +68,30 @@ test("an update keeps work that is only in the last commit, only staged, or only
   expect(git(student, ["show", `HEAD:${log}`])).toBe("mine")
   expect(git(student, ["show", `:${replication}`])).toBe("mine")
   expect(read(student, election)).toBe("mine")
+})
+
+test.skipIf(process.platform === "win32")("an update writes all of its files, even after Ctrl-C", async () => {
+  const { host, clone } = startClass()
+  const student = clone()
+  const paths = Object.keys(skeletons)
+  publish(host, allWith("corrected", paths))
+  git(student, ["fetch", "--quiet"])
+
+  // Git runs this filter on each file that it writes. Like a terminal, it signals the command's whole process group.
+  write(student, { ".git/info/attributes": "* filter=ctrl-c\n" })
+  git(student, ["config", "filter.ctrl-c.smudge", "kill -INT -$COMMAND_GROUP && cat"])
+  git(student, ["config", "filter.ctrl-c.clean", "cat"])
+  git(student, ["config", "filter.ctrl-c.required", "true"])
+
+  const course = git(student, ["rev-parse", "origin/main"])
+  const script = `
+    const { applyUpdate } = await import("./workshop/course/update/update.ts")
+    process.env.COMMAND_GROUP = String(process.pid)
+    applyUpdate(${JSON.stringify(student)}, "${course}")`
+  const args = ["--import", "tsx", "--input-type", "module", "--eval", script]
+  const result = await runToEnd(spawn(process.execPath, args, { cwd: root, detached: true }))
+
+  expect(result).toMatchObject({ code: 0, err: "" })
+  for (const path of paths) expect(read(student, path), path).toBe("corrected")
+  expect(git(student, ["rev-parse", "HEAD"])).toBe(course)
 })
