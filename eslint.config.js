@@ -128,7 +128,7 @@ const mistakes = {
 }
 
 export default defineConfig(
-  globalIgnores([".workshop", "course*", "private", "submissions"]),
+  globalIgnores([".workshop", ".backups", "course*", "private", "submissions"]),
   { files: ourFiles, extends: [ourRules] },
   {
     files: ["**/*.{ts,js,cjs,mjs}"],

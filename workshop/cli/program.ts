@@ -4,6 +4,7 @@ import { writeAtomically } from "#host/files"
 import { courseTitle } from "../pages/shared/navigation.ts"
 import { notWritableCodes, diskFullCodes, hasCode, workshopVersion } from "../lib/files.ts"
 import { Command, CommanderError, Help } from "commander"
+import { moveOlderBackups } from "../course/backups.ts"
 import { isAvailable } from "../course/sealed/kit-commands.ts"
 import { isUnwritten } from "../course/unwritten.ts"
 import { stateFolder } from "../lib/root.ts"
@@ -78,6 +79,8 @@ export function createProgram({ addTeachCommands, findInEditor }: Edition, effor
  */
 export async function runProgram(edition: Edition, args: readonly string[], effort = fullEffort): Promise<void> {
   try {
+    moveOlderBackups()
+
     if (args.length > 0) {
       await createProgram(edition, effort).parseAsync(args, { from: "user" })
     } else {

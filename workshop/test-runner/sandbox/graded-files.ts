@@ -21,7 +21,7 @@ const forbiddenCharacter = /[^\p{L}\p{M}\p{N}_./ @()+,~-]/u
  * `__virtual__/NAME/2`, which the bundler reads as `../..`.
  */
 const unwanted =
-  /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|__MACOSX|__virtual__|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
+  /(^|\/)(node_modules|\.?venv|__pycache__|\.git|\.workshop|\.backups|__MACOSX|__virtual__|\.DS_Store|\._[^/]*|\.\.)(\/|$)/
 
 /** In an upload, a student's repository may be in a subfolder. */
 const isInCapstone = (path: string): boolean => `/${path}/`.includes(`/${capstone.folder}/`)

@@ -8,7 +8,7 @@ export const checkout = join(import.meta.dirname, "../../..")
 /** The caches in `.workshop` that copies can reuse. They hold none of a student's results. */
 export const caches = ["command", "bundles", "suites", "zod", "outlines.bin"]
 
-const notCopied = [".git", "node_modules", "data", "course"]
+const notCopied = [".git", ".backups", "node_modules", "data", "course"]
 
 function isCopied(from: string): boolean {
   const [folder = "", name] = relative(checkout, from).split(sep)

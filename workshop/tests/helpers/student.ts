@@ -2,6 +2,7 @@
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, expect } from "vitest"
+import { backupsFolder } from "../../course/backups.ts"
 import { root, stateFolder } from "../../lib/root.ts"
 import { checkout } from "./copy-course.ts"
 import { makeUpResults, type MadeUpResults } from "./made-up-suites.ts"
@@ -20,7 +21,8 @@ export class Student extends Workspace {
 
     afterEach(() => {
       this.restoreSkeletons()
-      for (const name of ["memory.json", "kept"]) rmSync(join(stateFolder, name), { recursive: true, force: true })
+      rmSync(join(stateFolder, "memory.json"), { force: true })
+      rmSync(backupsFolder, { recursive: true, force: true })
     })
   }
 

@@ -1,0 +1,29 @@
+/**
+ * Where `reset` keeps a student's work. That is outside `.workshop/`, which has only files that the tools can make
+ * again, so that deleting it is harmless.
+ */
+import { existsSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { filesIn, hasCode, notWritableCodes, readFiles, writeFiles } from "../lib/files.ts"
+import { root, stateFolder } from "../lib/root.ts"
+import type { Stage } from "./stages.ts"
+
+export const backupsFolder: string = join(root, ".backups")
+
+/**
+ * The folder for a project's backups. Each is a subfolder named after its time, with the same paths as the repository.
+ */
+export const backupFolderOf = (stage: Stage): string => join(backupsFolder, stage.name)
+
+/** Moves the backups that release 6 has made out of `.workshop/`. */
+export function moveOlderBackups(): void {
+  const older = join(stateFolder, "kept")
+  if (!existsSync(older)) return
+
+  try {
+    writeFiles(backupsFolder, readFiles(filesIn(".", older), older))
+    rmSync(older, { recursive: true, force: true })
+  } catch (error) {
+    if (!hasCode(error, notWritableCodes)) throw error // most commands work in a read-only folder
+  }
+}
