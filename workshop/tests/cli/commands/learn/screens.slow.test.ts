@@ -183,7 +183,7 @@ test("reset, and getting the work back", async () => {
   const restored = await student.succeeds(`reset 4 --restore ${time}`)
 
   const all = [printed, unknown, restored].join("\n").replaceAll(time, "TIME").replaceAll("\\", "/")
-  expect(all.replace(/\S*(?=\.workshop\/)/, "")).toMatchSnapshot()
+  expect(all.replace(/\S*(?=\.backups\/)/, "")).toMatchSnapshot()
 })
 
 test("diff at the end of a project", async () => {
