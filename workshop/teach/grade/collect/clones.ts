@@ -2,6 +2,7 @@
 import { realpathSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { stages } from "../../../course/stages.ts"
+import { hashOf } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { progressLine } from "../../../lib/text/output.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
@@ -46,7 +47,7 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
     const doubt = addresses.filter((address) => address === repository).length > 1 ? "shared repository" : undefined
 
     line.show(() => `fetching ${i + 1} of ${source.work.length} repositories`)
-    const refs = `refs/clones/${i}`
+    const refs = `refs/clones/${hashOf(clone.address).slice(0, 16)}`
     const pushed = fetchWork(clone, refs, scratch)
     if ("error" in pushed) {
       failures.push(`${formatAuthors(found)} (${oneLine(pushed.error)})`)
@@ -71,7 +72,7 @@ export function withClonesFetched(source: Source, folder: string, scratch: strin
   return { ...source, work, fetched, warnings: failures.length > 0 ? [...source.warnings, warning] : source.warnings }
 }
 
-/** All clones are fetched into one repository, since they share the kit's history. */
+/** All clones are fetched into one repository, since they share the kit's history. `--watch` adds only what is new. */
 const repositoryIn = (scratch: string): string => join(scratch, "clones.git")
 
 type PushedWork = Required<Pick<FoundWork, "folder" | "commit">>
@@ -92,7 +93,8 @@ function fetchWork(clone: Clone, refs: string, scratch: string): Fetched {
   if (checkedOut && hasProjects(repository, checkedOut.commit)) return checkedOut
 
   const defaultError = fetchInto(repository, clone, `+${defaultBranch}:${refs}/default`)
-  return workAt(`${refs}/default`, scratch) ?? checkedOut ?? { error: defaultError ?? "git cannot read it" }
+  const onDefault = defaultError === undefined ? workAt(`${refs}/default`, scratch) : undefined
+  return onDefault ?? checkedOut ?? { error: defaultError ?? "git cannot read it" }
 }
 
 function workAt(ref: string, scratch: string): PushedWork | undefined {

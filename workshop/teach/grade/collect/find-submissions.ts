@@ -53,7 +53,7 @@ function findInPath(path: string, { isStudent = () => false, fetchClones = true 
   const origin = isRepository(path) ? originOf(path, path) : undefined
   if (origin === undefined) {
     const inFolder = findInFolder(path, path, isStudent)
-    return fetchClones ? withClonesFetched(inFolder, path, scratchFolder()) : inFolder
+    return fetchClones ? withClonesFetched(inFolder, path, scratchRoot()) : inFolder
   }
 
   const found = findInBranches(origin, scratchRoot(), isStudent)

@@ -32,6 +32,18 @@ test("uploads that all come from the kit are graded by their files", () => {
 })
 
 describe.skipIf(process.platform === "win32")("a folder of clones", () => {
+  test("is not copied again by each look, as with --watch, and a push is still seen", () => {
+    const host = makeHost("at first")
+    const folder = makeFolder()
+    cloneInto(folder, "ada", host)
+    const copyOfWork = () => findSubmissions(folder).work[0]?.folder
+
+    expect(copyOfWork()).toBe(copyOfWork())
+
+    pushTo(host, "main", "later")
+    expect(textsIn(folder)[0]).toBe("later")
+  })
+
   test("makes nobody late by a fetch of a classmate's branch", async () => {
     const host = makeHost("the skeleton")
     for (const student of ["ada", "ben"]) pushTo(host, student, workPassing(10))
