@@ -41,10 +41,23 @@ export function maxElections({ perMinute }: FaultRates, duration: number): numbe
  */
 const recoveryTime = 13_000
 
+/** The faults begin after this many milliseconds, when there is a leader. */
+const firstFaultAt = 1_000
+
+/** Returns a message if a run is too short for the faults that it is meant to have; otherwise `null`. */
+export function whyFewerFaults(plan: RunPlan): string | null {
+  if (plan.faults === "none" || plan.faults === "nemesis") return null
+
+  const secondsWithoutFaults = (firstFaultAt + recoveryTime) / 1000
+  if (plan.seconds > secondsWithoutFaults) return null
+
+  return `This run only loses, duplicates and reorders messages. Crashes and the other faults need more than ${secondsWithoutFaults} s.`
+}
+
 /** Returns a message if a simulation is too short to check that every client receives a reply; otherwise `null`. */
 export function whyNotLive({ perMinute }: FaultRates, duration: number): string | null {
   const hasFaults = Object.keys(perMinute).length > 0
-  const needed = hasFaults ? recoveryTime + 1_000 : recoveryTime - 2_000
+  const needed = hasFaults ? firstFaultAt + recoveryTime : recoveryTime - 2_000
   return duration < needed ? `the simulation must run for at least ${needed / 1000} s` : null
 }
 
@@ -59,7 +72,7 @@ export function faultsOf(
   servers: number,
   seed: number,
 ): readonly Fault[] {
-  const from = 1_000
+  const from = firstFaultAt
   const until = duration - recoveryTime
   if (until <= from || Object.keys(perMinute).length === 0) return []
 

@@ -14,6 +14,7 @@ import {
   longRunEvery,
   planRun,
   usualServers,
+  whyFewerFaults,
   type RunPlan,
   type SimulationRequest,
 } from "../../../raft/simulation/plan.ts"
@@ -100,7 +101,8 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
 }
 
 function simulateAll(options: SimulateOptions, chosen: ChosenRaft, tools: Tools): boolean {
-  if (hasHunts(options)) print(`${dim(wrap(describeHunts(options), 0))}\n`)
+  const note = hasHunts(options) ? describeHunts(options) : whyFewerFaults(planRun(options, options.seed, false))
+  if (note !== null) print(`${dim(wrap(note, 0))}\n`)
 
   const round = firstRound(options, chosen, { asked: options.seeds, usual: defaultSeeds })
   return simulateWith(options, chosen, tools, round)
