@@ -112,11 +112,6 @@ export interface MutantOfStage {
   readonly mutant: Bug | Variant
 }
 
-/** The correct variants among `raftMutants`, in one list. */
-export function raftVariants(): readonly MutantOfStage[] {
-  return raftMutants().flatMap(({ stage, variants }) => variants.map((mutant) => ({ stage, mutant })))
-}
-
 /**
  * A correct Raft implementation with one variant per project. It differs from the reference only where the spec leaves
  * a choice.

@@ -184,7 +184,7 @@ export interface TimeLimits {
 export const slowOrEndless = "it is too slow, or in an infinite loop"
 
 /** The text that is appended to a failure's summary if the test had less time than usual. */
-export const cutShort = " (It had less time, since an earlier test timed out. Run it alone to be sure.)"
+const cutShort = " (It had less time, since an earlier test timed out. Run it alone to be sure.)"
 
 export function markCutShort(failure: Failure): Failure {
   return { ...failure, summary: failure.summary + cutShort, isCutShort: true }

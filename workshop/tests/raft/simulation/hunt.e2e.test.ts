@@ -16,7 +16,7 @@ import { parseScene } from "../../../raft/scenes/scene.ts"
 import { loadHunting, loadMixture, loadRaft, loadSimulation } from "../../../raft/loader/loader.ts"
 import { checkLinearizable } from "../../../raft/linearizability/index.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
-import { mixturesOf, raftVariants } from "../../../test-runner/bundle/load-mutants.ts"
+import { mixturesOf, raftMutants } from "../../../test-runner/bundle/load-mutants.ts"
 import { writeExampleNemesis } from "../../docs/students.ts"
 import { LightClone } from "../../helpers/clone.ts"
 import { expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
@@ -99,7 +99,9 @@ test("no correct variant of projects 4 to 7 raises an alarm, under any of the re
   const nemeses = [...ticketNemeses, flooding, atRandom, atRandom, hunting.swarmNemesis, hunting.swarmNemesis]
   let seed = 0
 
-  for (const mixture of mixturesOf(raftVariants())) {
+  const allVariants = raftMutants().flatMap(({ stage, variants }) => variants.map((mutant) => ({ stage, mutant })))
+
+  for (const mixture of mixturesOf(allVariants)) {
     const raft = await loadMixture(mixture)
     for (const nemesis of nemeses) {
       // The nemeses for tickets get three servers, and the others three to five.
