@@ -2,7 +2,14 @@
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
 import { bold, cyan, green } from "../../lib/text/style.ts"
 import { isStarted, stageAfter, wasDone } from "../../test-runner/progress/progress.ts"
-import { planningStage, electionStage, raftStages, systemStage, type Stage } from "../../course/stages.ts"
+import {
+  consensusStage,
+  planningStage,
+  electionStage,
+  raftStages,
+  systemStage,
+  type Stage,
+} from "../../course/stages.ts"
 import { formatCourseEnd } from "./course-end.ts"
 import { hasReference } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
@@ -30,10 +37,11 @@ const achievements: ReadonlyMap<Stage, string> = new Map([
   [systemStage, builtDatabase],
 ])
 
-/** Project 7 completes Raft only if the other parts have passed too, since a student may have skipped them. */
+/** Raft is complete only if all its parts have passed. A student may have skipped some, or done project 7 before 6. */
 function achievementFor(stage: Stage): string | undefined {
+  const canBeLast = stage === consensusStage || stage === electionStage
   const otherParts = raftStages.filter((other) => other !== stage)
-  return stage === electionStage && otherParts.every(wasDone) ? builtRaft : achievements.get(stage)
+  return canBeLast && otherParts.every(wasDone) ? builtRaft : achievements.get(stage)
 }
 
 /** @param optional  the next optional test that does not pass yet, if any */

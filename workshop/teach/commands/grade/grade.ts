@@ -89,8 +89,14 @@ async function gradeInCourse(
   // A shard must use the class's settings. New defaults would give results that nobody needs.
   if (options.shard) openCourse(options.course)
 
-  if (request) collectInto(options.course, request, lookAt(request, options.course))
-  else if (createCourseIfMissing(options.course)) return true
+  if (request) {
+    collectInto(options.course, request, lookAt(request, options.course))
+  } else if (createCourseIfMissing(options.course)) {
+    print(
+      "Put your deadlines in there. Then name the submissions and the project, as in: npx workshop grade ../week-3 4",
+    )
+    return true
+  }
 
   return await runAndPublish(options, request?.projects ?? [])
 }

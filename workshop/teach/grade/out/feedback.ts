@@ -142,7 +142,7 @@ function formatSummary(settings: Settings, { project }: ProjectScore, best: Grad
 function describeResult(verdict: Verdict): string {
   if (isNotStarted(verdict)) return "not started"
   if (loadErrorIn(verdict.tests) !== undefined) return "the code does not load"
-  return isDone(verdict) ? "done" : "not done yet"
+  return isDone(verdict) ? "all required tests pass" : "some required tests do not pass"
 }
 
 /** `--watch` can collect dozens of versions, and a student only wonders about the recent ones. */
