@@ -2,8 +2,8 @@
  * Decides which files an update replaces. A file that is identical to one of the course's own versions has not been
  * changed by the person who has it, so nothing is lost by replacing it. Every other file stays: see ADR 1.
  */
-import { existsSync, statSync } from "node:fs"
-import { join, parse } from "node:path"
+import { existsSync, lstatSync, statSync } from "node:fs"
+import { join, parse, posix } from "node:path"
 import { git } from "../../lib/git.ts"
 import { languages } from "../project-files.ts"
 import { stages } from "../stages.ts"
@@ -68,7 +68,35 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
     else if (!has(fetched, path, wanted)) keptWork.push(path)
   }
 
+  for (const [path, wanted] of changes) {
+    if (!isBelowOtherFile(repository, path, changes)) continue
+
+    changes.delete(path)
+    if (wanted) kept.push(path)
+  }
+
   return { changes, kept, keptWork, modifiedOnMain: courseFiles.modifiedOnMain }
+}
+
+/**
+ * Whether a file or a link that stays has the name of one of a path's folders, as a student's `notes` has for the
+ * course's `notes/week-1.md`. Git would replace it without asking.
+ */
+function isBelowOtherFile(repository: string, path: string, changes: UpdatePlan["changes"]): boolean {
+  const parent = posix.dirname(path)
+  if (parent === ".") return false
+  if (isBelowOtherFile(repository, parent, changes)) return true
+
+  const isRemoved = changes.has(parent) && changes.get(parent) === undefined
+  return !isRemoved && isFileOrLink(join(repository, parent))
+}
+
+function isFileOrLink(path: string): boolean {
+  try {
+    return !lstatSync(path).isDirectory()
+  } catch {
+    return false // there is nothing of that name
+  }
 }
 
 /**

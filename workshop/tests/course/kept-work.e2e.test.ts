@@ -29,6 +29,20 @@ test("a correction that cannot be applied is named, and so is a new file whose n
   for (const path of [contract, "questions.md"]) expect(read(student, path), path).toBe("mine")
 })
 
+test("a student's file stays if the course adds a folder of that name, and one of the course's gives way", () => {
+  const { host, clone } = startClass()
+  commit(host, { "workshop/tools": "one file" })
+  const student = clone()
+  write(student, { notes: "mine" })
+
+  rmSync(join(host, "workshop/tools"))
+  commit(host, allWith("new", ["workshop/tools/first.md", "notes/week-1/monday.md"]))
+
+  expect(update(student).kept).toEqual(["notes/week-1/monday.md"])
+  expect(read(student, "notes")).toBe("mine")
+  expect(read(student, "workshop/tools/first.md")).toBe("new")
+})
+
 test("an update keeps the files that a student has added, and an edited one that the course removes", () => {
   const { host, clone } = startClass()
   commit(host, { ".gitignore": "data\n" })
