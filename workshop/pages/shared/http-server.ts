@@ -146,6 +146,7 @@ const writeHead = (response: ServerResponse, status: number, type = "text/plain"
   response.writeHead(status, {
     "content-type": type === "application/wasm" ? type : `${type}; charset=utf-8`, // WebAssembly allows no charset
     "cache-control": "no-store",
+    "cross-origin-resource-policy": "same-origin", // a browser sends no `sec-fetch-site` to an address like 0.0.0.0
     "content-security-policy": "frame-ancestors 'self'", // the lab's index.html has further restrictions
   })
 

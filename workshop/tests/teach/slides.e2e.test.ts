@@ -150,3 +150,19 @@ test("a handout has the questions of a student's page, and their answers only in
   expect(withoutNotes).not.toContain("t1 V13 v31 c3")
   expect(await textOf(true)).toContain("t1 V13 v31 c3")
 })
+
+browserTest("the slides ignore the messages of another site", async () => {
+  const page = await openDeck("project-6")
+
+  const goToFromOrigin = (index: number, origin: string) =>
+    page.evaluate(`dispatchEvent(new MessageEvent("message", {
+      origin: ${origin},
+      data: JSON.stringify({ method: "slide", args: [${index}] }),
+    }))`)
+  const currentSlide = () => page.evaluate('[...document.querySelectorAll(".slides > section.past")].length')
+
+  await goToFromOrigin(2, "origin")
+  await goToFromOrigin(5, '"https://elsewhere.example"')
+
+  expect(await currentSlide()).toBe(2)
+})

@@ -52,6 +52,13 @@ function copyButton(text: string): HTMLButtonElement {
   return button
 }
 
+// reveal.js obeys messages from any window, so another site could open the slides, move them and ask for the notes.
+addEventListener("message", ignoreOtherSites, { capture: true })
+
+function ignoreOtherSites(event: MessageEvent): void {
+  if (event.origin !== window.origin) event.stopImmediatePropagation()
+}
+
 void new Reveal({
   plugins: [Markdown, extensions, Notes],
   ...size,
