@@ -101,7 +101,10 @@ export async function runProgram(edition: Edition, args: readonly string[], effo
 function describeError(error: unknown): string {
   if (error instanceof UsageError || isUnwritten(error)) return error.message
   if (hasCode(error, [...diskFullCodes, ...notWritableCodes])) {
-    return `${error.message}. This command keeps its files in ${stateFolder} and needs write access to it`
+    const isOwnFile = error.message.includes(stateFolder)
+    return isOwnFile
+      ? `${error.message}. This command keeps its files in ${stateFolder} and needs write access to it`
+      : error.message
   }
   if (!(error instanceof Error) || error.stack === undefined) return String(error)
 

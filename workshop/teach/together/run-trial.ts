@@ -16,7 +16,7 @@ export interface TrialLimits {
   readonly seconds: number
 }
 
-export type TrialResult = TrialVerdict | "does not finish"
+export type TrialResult = TrialVerdict | "crashes or does not finish"
 
 /** The limits that the system enforces: CPU time in seconds, memory in MiB. */
 const sandboxLimits = { seconds: 60, memory: 1024 }
@@ -44,7 +44,7 @@ export async function runTrial(
     after(() => sandboxed.end())
 
     const report = parseReport(verdictReport, await readLastReport(sandboxed, seconds))
-    return report ? report.verdict : "does not finish"
+    return report ? report.verdict : "crashes or does not finish"
   })
 }
 

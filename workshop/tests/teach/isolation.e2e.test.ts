@@ -64,7 +64,9 @@ describe.skipIf(process.platform === "win32")("together", () => {
   }
 
   test("gives up on a submission that only waits", async () => {
-    expect(await verdictWith("await new Promise((done) => setTimeout(done, 3_600_000))", 1)).toBe("does not finish")
+    expect(await verdictWith("await new Promise((done) => setTimeout(done, 3_600_000))", 1)).toBe(
+      "crashes or does not finish",
+    )
   })
 
   test("does not believe a verdict that a submission prints", async () => {
@@ -73,6 +75,6 @@ describe.skipIf(process.platform === "win32")("together", () => {
       fs.closeSync(1)
       fs.openSync("sink", "w")`
 
-    expect(await verdictWith(forge, 300)).toBe("does not finish")
+    expect(await verdictWith(forge, 300)).toBe("crashes or does not finish")
   })
 })

@@ -43,7 +43,8 @@ export function printCollected(settings: Settings, source: Source, all: readonly
       `Collected project ${project}: ${count(found, "submission")}, ${added} new${more}. ${dim(`This is collection ${id}.`)}`,
     )
 
-    if (settings.void.some((each) => each.collection === id)) warn("course.yaml says that this collection is void")
+    const isVoid = settings.void.some((each) => each.collection === id)
+    if (isVoid) warn("course.yaml says that this collection is void. To make it count, delete that line")
   }
 
   printSourceWarnings(source)

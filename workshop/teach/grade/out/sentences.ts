@@ -58,7 +58,7 @@ export function describeOutcome(score: ProjectScore, timeZone: string): string |
     case "excused":
       return `This project is excused, and is left out of the total: ${outcome.reason}`
     case "not due":
-      return `No work had come when this project was last collected, which was before the deadline of ${formatTime(outcome.due, timeZone)} (${timeZone}).`
+      return `Nothing that counts had come when this project was last collected, which was before the deadline of ${formatTime(outcome.due, timeZone)} (${timeZone}).`
     case "missing": {
       const hasHandedIn = submissions.some(({ foundIn }) => foundIn.length > 0)
       return `Nothing${hasHandedIn ? " that counts" : ""} was handed in for project ${project.stage.n}.`

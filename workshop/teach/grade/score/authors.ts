@@ -71,16 +71,18 @@ export class Authors {
     const accountOf = new Map<Student, Person>()
 
     for (const author of participants) {
-      for (const student of this.studentsOf(author) ?? []) {
-        const other = accountOf.get(student) ?? author
-        accountOf.set(student, author)
-        if (other.id === author.id) continue
+      // Somebody who hands in for a team stands for its other members too, who may upload something as well.
+      const [student, ...teammates] = this.studentsOf(author) ?? []
+      if (!student || teammates.length > 0) continue
 
-        const names = [...namesOf(author), ...namesOf(other)]
-        const alias = Object.keys(this.#settings.aliases).findLast((key) => names.includes(foldCase(key))) ?? ""
-        const problem = `${formatPerson(other)} and ${formatPerson(author)} cannot both be ${formatPerson(student)}`
-        throw this.#settings.errorAt(["aliases", alias], problem)
-      }
+      const other = accountOf.get(student) ?? author
+      accountOf.set(student, author)
+      if (other.id === author.id) continue
+
+      const names = [...namesOf(author), ...namesOf(other)]
+      const alias = Object.keys(this.#settings.aliases).findLast((key) => names.includes(foldCase(key))) ?? ""
+      const problem = `${formatPerson(other)} and ${formatPerson(author)} cannot both be ${formatPerson(student)}`
+      throw this.#settings.errorAt(["aliases", alias], problem)
     }
   }
 

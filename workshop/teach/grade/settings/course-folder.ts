@@ -151,7 +151,7 @@ export function defaultCourse(): Course {
 const gitAttributes = `# A fact's name has its checksum, so git must not change line endings.
 * -text
 
-# When two assistants each add a line, git keeps both. If the lines contradict each other, grade says so.
+# When two assistants each add a line, git keeps both. A deleted line beside them can come back too.
 /${courseFiles.settings} merge=union
 /${courseFiles.roster} merge=union
 `

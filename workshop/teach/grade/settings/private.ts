@@ -123,7 +123,9 @@ function readFolder(folder: string): PrivateTests {
 
   const sandboxFilesFor = memoize((stage: Stage): PrivateFiles => {
     const usedByTests = testsOf(stage).length === 0 ? [] : filesFor(testsOf(stage), besideTestsOf(stage))
-    return { bugFiles: bugsOf(stage).map(inFolder), dataFiles: usedByTests.filter(isData) }
+    const allBugFiles = bugs.map(inFolder) // a test's comment may name one
+    const dataFiles = usedByTests.filter((path) => isData(path) && !allBugFiles.includes(path))
+    return { bugFiles: bugsOf(stage).map(inFolder), dataFiles }
   })
 
   return {

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Pushes each student's feedback to the branch `feedback` of their own repository. In a shared repository, everyone
-# could read it.
+# Pushes each student's feedback to the branch `graded-feedback` of their own repository, replacing what is there. In a
+# shared repository, everyone could read it.
 # Usage: sh push.sh course/out CLONES, where CLONES is the folder of clones that you collect from. This runs git in each
 # of them, so use it only on clones that you have made yourself.
 set -eu
@@ -17,7 +17,7 @@ while IFS=$tab read -r student name; do
   file=$(git -C "$folder" hash-object -w --stdin < "$grades/students/$student/feedback.md")
   tree=$(printf '100644 blob %s\tfeedback.md\n' "$file" | git -C "$folder" mktree)
   commit=$(git -C "$folder" commit-tree -m "Feedback" "$tree")
-  git -C "$folder" push --force origin "$commit:refs/heads/feedback" < /dev/null ||
+  git -C "$folder" push --force origin "$commit:refs/heads/graded-feedback" < /dev/null ||
     { echo "$student: the feedback was not pushed" >&2; status=1; }
 done < "$grades/clones.tsv"
 cut -f 1 "$grades/addresses.tsv" | while IFS= read -r student; do

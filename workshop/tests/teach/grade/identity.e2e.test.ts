@@ -194,7 +194,7 @@ test.skipIf(process.platform === "win32")(
     const script = join(root, "workshop/teach/integrations/feedback/push.sh")
     execFileSync("sh", [script, "out", "clones"], { cwd: folder, stdio: "pipe" })
 
-    expect(git(join(folder, "ada.git"), ["show", "feedback:feedback.md"])).toMatch(/^# ada: 7 of 10/)
+    expect(git(join(folder, "ada.git"), ["show", "graded-feedback:feedback.md"])).toMatch(/^# ada: 7 of 10/)
   },
 )
 
@@ -216,4 +216,11 @@ test("aliases cannot make two of Moodle's participants one student", () => {
   const settings = "aliases:\n  Participant 1: ada\n  Participant 2: ada"
 
   expect(() => totalsOf({ collections, settings })).toThrow(/course.yaml:4: .*\bada\b/)
+})
+
+test("both partners of a pair on Moodle can upload, although one of them hands in for both", () => {
+  const entries = [entry(person("ada", "Participant 1"), "9"), entry(person("ben", "Participant 2"), "4")]
+  const collections = [collection("2026-10-01", entries)]
+
+  expect(totalsOf({ collections, settings: "aliases: { ada: [ada, ben] }" })).toEqual([9, 9])
 })
