@@ -83,7 +83,17 @@ function selectEverything(statements: readonly Statement[]): Selection {
 /** In a file with replacements, whatever the student has written stays, even a function too unfinished to run. */
 function selectWork(file: Source, statements: readonly Statement[], links: FileLinks): Selection {
   const keepsExport = (name: string): boolean => !links.replacements.has(name)
-  const work = codeIn(statements).filter(({ text }) => !isFromSkeleton(file, text))
+  const allCode = codeIn(statements)
+  const written = allCode.filter(({ text }) => !isFromSkeleton(file, text))
+
+  // The skeleton's lines that use this work stay too, as `export const step = compose(…)` does for a begun feature.
+  const writtenNames = written.flatMap(({ declares }) => declares)
+  function usesWritten({ uses }: Code): boolean {
+    const needed = namesNeededBy(uses, allCode)
+    return writtenNames.some((name) => needed.has(name))
+  }
+
+  const work = allCode.filter((code) => written.includes(code) || usesWritten(code))
   return { ...selectNeeded(statements, keepsExport, work), replaced: wantedReplacements(links) }
 }
 

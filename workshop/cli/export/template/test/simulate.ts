@@ -15,8 +15,23 @@ const rates = faultRates.some
 
 const totals = { faults: 0, elections: 0, replies: 0 }
 
+const idleDuration = 10_000
+
 function run(seed: number): string | null {
   const servers = seed % 2 === 0 ? 5 : 3
+  return runIdle(seed, servers) ?? runWithFaults(seed, servers)
+}
+
+/** The clients' commands reset the followers' timers too, so only a run without clients shows missing heartbeats. */
+function runIdle(seed: number, servers: number): string | null {
+  const { statistics } = simulate({ seed, servers, duration: idleDuration, node: raft, workload: null, properties })
+
+  const elections = statistics.elections.length
+  const isStable = elections <= maxElections(faultRates.none, idleDuration)
+  return isStable ? null : `${elections} elections in ${idleDuration / 1_000} s, with no faults and no clients.`
+}
+
+function runWithFaults(seed: number, servers: number): string | null {
   const faults = faultsOf({ createRandom, scheduleFaults }, rates, duration, servers, seed)
 
   const options = { seed, servers, duration, node: raft, network: rates.network, faults, properties }
