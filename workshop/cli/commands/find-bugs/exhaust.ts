@@ -31,8 +31,9 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
     const seconds = (performance.now() - started) / 1000
     const explored = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
     if (!result.found) {
+      const reach = options.rounds ? "that whole rounds reach " : ""
       const all = result.complete
-        ? "These are all the states within the bounds: no violation"
+        ? `These are all the states ${reach}within the bounds: no violation`
         : "There are more states, but no violation so far"
       const hasTestedAnything = printNoViolation(`${explored}. ${all}.`, result.never)
       if (chosen.advice !== undefined) printWarning(chosen.advice)

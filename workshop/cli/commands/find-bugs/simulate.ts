@@ -128,6 +128,7 @@ function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools
     unit: "runs",
     count: round.earlier?.tries ?? runs,
   })
+  if (tried.hunts === 0 && last.notLive !== null) printWarning(`Liveness was not checked: ${last.notLive}.`)
   printSlowSeeds(slow, options, chosen)
   printCoverage(chosen.program)
 
