@@ -163,7 +163,7 @@ const forStudents: Sidebar = {
         aside("The reference solutions", "solutions/README.md"),
         page("How Python and Go are called", "docs/reference/language-protocol.md"),
         page("What we do not do", "docs/reference/non-goals.md"),
-        page("Changelog", "CHANGELOG.md", aside("Upgrading from 6.0.0", "docs/upgrading.md")),
+        page("Changelog", "CHANGELOG.md", aside("Upgrading", "docs/upgrading.md")),
       ],
     },
   ],
