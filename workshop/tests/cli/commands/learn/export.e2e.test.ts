@@ -175,3 +175,13 @@ test("nothing is written without work, or into a folder that has files", async (
   await clone.expectUsageError(`export ${exported.path}`, exported.path)
   expect(exported.files()).toEqual([".hidden"])
 })
+
+test("an export keeps the skeleton's line that makes a step from a begun feature", async () => {
+  const path = "projects/07-leader-election/index.ts"
+  clone.edit(path, "electionTimeout: (node) => undefined", "electionTimeout: (node) => campaign(node)")
+  const exported = new Exported()
+
+  await clone.expectSuccess(`export ${exported.path}`, "`step`")
+
+  expect(exported.read(path)).toContain("= compose(election, replication, commitment)")
+})
