@@ -149,12 +149,14 @@ function formatState(stage: Stage, started: boolean): string {
   const progress = splitRequired(readSpec(stage), result.tests)
   // The last run failed, but the student has since restored files that passed.
   if (isDone(stage) && !isComplete(progress.required)) return green("done")
-  if (isDone(stage)) {
-    return green(formatProgress(progress)) + on + (result.stale ? dim(" (before your last changes)") : "")
-  }
 
   // The fingerprint is empty if the results do not all come from one version of the files.
   const isPartialRun = result.fingerprint === "" && !result.isEdited
+  if (isDone(stage)) {
+    const hasChanged = result.stale && !isPartialRun
+    return green(formatProgress(progress)) + on + (hasChanged ? dim(" (before your last changes)") : "")
+  }
+
   const whyStale = isPartialRun ? " (some tests not run yet)" : " (changed since last run)"
   const stale = result.stale ? yellow(whyStale) : ""
   if (isComplete(progress.required)) return green(formatProgress(progress)) + on + stale
