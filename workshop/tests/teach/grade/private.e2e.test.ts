@@ -85,6 +85,11 @@ function privateBug(): string {
 describe("tests and bugs in a course folder", () => {
   const open = (files: Readonly<Record<string, string>>) => openPrivate(makeFolder(files))
 
+  test("a bug is no data file of a test that names it", () => {
+    const { sandboxFilesFor } = open({ [testFile]: `${tests}\n// see "../../${bugFile}"`, [bugFile]: privateBug() })
+    expect(sandboxFilesFor(parseStage("4")).dataFiles).toEqual([])
+  })
+
   const testsOf = (n: string, files: Readonly<Record<string, string>>) =>
     makeGrader({ private: open(files) }).testsOf(parseStage(n))
 

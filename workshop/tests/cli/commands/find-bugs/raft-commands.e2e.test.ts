@@ -232,3 +232,8 @@ test.each(["search", "simulate --until-failure"])("%s says that it has stopped o
   expect(out).toMatch(/ --seed \d{1,5} .*\n$/)
   expect(out).toContain(`--subject "${clone.path}"`) // the path has spaces
 })
+
+test("many short simulations say what they were too short for", async () => {
+  const output = await expectSuccess(`simulate --subject reference ${short} --seeds 2`, "Liveness was not checked")
+  expect(output).toContain("Crashes")
+})

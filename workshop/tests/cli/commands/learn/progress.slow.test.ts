@@ -109,6 +109,7 @@ test("the server is offered after project 7, and can be skipped, even if it is b
   await student.succeeds("test 7j")
   expect(currentStage()?.n).toBe(8)
   expect(await offers()).not.toContain("npx workshop start 7j")
+  expect(await student.overview()).not.toMatch(/last\s+changes/)
 })
 
 describe("the place where a student stopped", () => {
