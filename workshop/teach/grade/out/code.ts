@@ -1,4 +1,5 @@
 /** Selects the code in a submission that an instructor wants to read, and says where it goes in `out/`. */
+import { posix } from "node:path"
 import { pathInto } from "../../../course/imported-stages.ts"
 import { languages } from "../../../course/project-files.ts"
 import { isShipped, withUnixLines } from "../../../course/skeletons.ts"
@@ -76,21 +77,32 @@ function isAsProvided(path: string, text: string): boolean {
 /** The folder in `out/` with the code that counted. */
 export const codeFolderOf = ({ folderName }: Student, { n }: Stage): string => `students/${folderName}/project-${n}`
 
-const sourceExtension = /\.([cm]?ts|tsx|py|go|txt)$/
+/** A name without a dot. The files and folders that tools look for have one, as in `.vscode` or `vite.config.ts`. */
+const plainName = String.raw`[\p{L}\p{M}\p{N}_ ()-]+`
 
-/** An editor runs files such as `vitest.config.ts` and `.prettierrc.ts` as soon as it opens their folder. */
-const toolsFile = /(^|\/)\.|\.(config|workspace)\.\w+$/i
+/** A source in plainly named folders, such as `log.ts`. One of a few words may describe it, as in `log.utils.ts`. */
+const plainSource = new RegExp(
+  String.raw`^(${plainName}/)+${plainName}(\.(d|types|utils|helpers|constants))?\.([cm]?ts|tsx|py|go)$`,
+  "u",
+)
 
-/**
- * Returns the paths to write a submission's files to, below its folder. Whatever is not TypeScript, Python, Go
- * or plain text gets `.txt` at the end, so that a browser does not run it. So do the tools' files.
- */
+/** In Python and Go, tests have plain names too, and an editor may run them just to list them. */
+const pythonOrGoTest = /\/(conftest|test[^/]*|[^/]*_test)\.(py|go)$/i
+
+/** Adds `.txt` to all but plainly named sources, so that neither a browser nor an editor runs the file. */
+function harmlessPath(path: string): string {
+  if (plainSource.test(path) && !pythonOrGoTest.test(path)) return path
+
+  // The result has at least two dots, since some tools look for a name with one, such as `CMakeLists.txt`.
+  return posix.basename(path).includes(".") ? `${path}.txt` : `${path}.file.txt`
+}
+
+/** Returns a submission's files with the paths to write them to, below its folder. */
 export function withHarmlessPaths(files: ProjectFiles): ProjectFiles {
   // Collecting refuses other paths, but the archive may have come from somebody else's copy of the course folder.
   const staysInside = (path: string): boolean =>
     path.startsWith("projects/") && whyPathOrSizeIsRejected(path, 0) === undefined
-  const isHarmless = (path: string): boolean => sourceExtension.test(path) && !toolsFile.test(path)
 
   const inside = [...files].filter(([path]) => staysInside(path))
-  return new Map(inside.map(([path, bytes]) => [isHarmless(path) ? path : `${path}.txt`, bytes]))
+  return new Map(inside.map(([path, bytes]) => [harmlessPath(path), bytes]))
 }

@@ -137,6 +137,8 @@ test.each([
   ["index.ts", ""],
   ["log.utils.ts", ""],
   ["the_log.py", ""],
+  ["my helpers/Übung (1).ts", ""],
+  ["latest.go", ""],
   ["page.html", ".txt"],
   ["picture.svg", ".txt"],
   ["double-click.js", ".txt"],
@@ -144,6 +146,13 @@ test.each([
   ["vitest.config.ts", ".txt"],
   ["ESLint.Config.mts", ".txt"],
   [".prettierrc.ts", ".txt"],
+  ["vitest.config.e2e.ts", ".txt"],
+  ["a-tool.of-tomorrow.ts", ".txt"],
+  [".vscode/index.ts", ".txt"],
+  ["conftest.py", ".txt"],
+  ["log_test.go", ".txt"],
+  ["CMakeLists.txt", ".txt"],
+  ["CMakeLists", ".file.txt"],
 ])("the name of %s gets %j at its end", (name, suffix) => {
   const paths = withHarmlessPaths(toFiles({ [`projects/python/${name}`]: "" })).keys()
   expect([...paths]).toEqual([`projects/python/${name}${suffix}`])
