@@ -11,12 +11,13 @@ import { UsageError } from "../../../lib/usage-error.ts"
 import { oneLine, messageOf } from "../../../lib/text/style.ts"
 import { moodleId } from "../../people/person.ts"
 import { findInBranches } from "./branches.ts"
+import { unpackInto, whatIsLeftOutOf, type LeftOut } from "./class-archive.ts"
 import { withClonesFetched } from "./clones.ts"
 import { exportMetadata, findInExport } from "./gradescope.ts"
 import { originOf } from "./git-origin.ts"
 import { formatAuthors, type FoundWork, type IsStudent, type Source } from "./source.ts"
 import { recognize } from "./recognize.ts"
-import { badPathCodes, isArchive, openArchive, startsLikeArchive, unpackInto, listFolder } from "./unpack.ts"
+import { badPathCodes, isArchive, openArchive, startsLikeArchive, listFolder } from "./unpack.ts"
 import { listUpload, maxKeptBytes } from "./upload.ts"
 
 interface FindOptions {
@@ -46,13 +47,17 @@ export function findSubmissions(path: string, options: FindOptions = {}): Source
 
 function findInPath(path: string, { isStudent = () => false, fetchClones = true }: FindOptions): Source {
   if (!statSync(path).isDirectory()) {
-    if (isArchive(path)) return findInFolder(withoutWrapper(unpacked(path), isStudent), path, isStudent)
-    throw new UsageError(`${path}: expected a folder or an archive with the submissions, or a clone of a repository`)
+    if (!isArchive(path)) {
+      throw new UsageError(`${path}: expected a folder or an archive with the submissions, or a clone of a repository`)
+    }
+
+    const { folder, leftOut } = unpacked(path)
+    return findInFolder({ folder: withoutWrapper(folder, isStudent), leftOut }, path, isStudent)
   }
 
   const origin = isRepository(path) ? originOf(path, path) : undefined
   if (origin === undefined) {
-    const inFolder = findInFolder(path, path, isStudent)
+    const inFolder = findInFolder({ folder: path, leftOut: [] }, path, isStudent)
     return fetchClones ? withClonesFetched(inFolder, path, scratchRoot()) : inFolder
   }
 
@@ -85,14 +90,19 @@ export function discardFoundWork(): void {
 
 const scratchFolder = (): string => mkdtempSync(join(scratchRoot(), "some-"))
 
-function unpacked(file: string): string {
+/** A folder with a class's work. If it was unpacked from an archive, it may lack some files. */
+interface ClassFolder {
+  readonly folder: string
+  readonly leftOut: readonly LeftOut[]
+}
+
+function unpacked(file: string): ClassFolder {
   const folder = scratchFolder()
   try {
-    unpackInto(folder, file)
+    return { folder, leftOut: unpackInto(folder, file) }
   } catch (error) {
     throw new UsageError(`${file}: cannot be unpacked: ${messageOf(error)}`)
   }
-  return folder
 }
 
 const entriesIn = (folder: string): ReturnType<typeof listFolder> =>
@@ -109,7 +119,7 @@ function withoutWrapper(folder: string, isStudent: IsStudent): string {
 }
 
 /** @param source  what the instructor named, which may be the archive that `path` was unpacked from */
-function findInFolder(path: string, source: string, isStudent: IsStudent): Source {
+function findInFolder({ folder: path, leftOut }: ClassFolder, source: string, isStudent: IsStudent): Source {
   const isProjectsFolder = stages.some(({ name }) => existsSync(join(path, name, "index.ts")))
   if (isRepository(path) || isProjectsFolder) {
     throw new UsageError(
@@ -126,7 +136,14 @@ function findInFolder(path: string, source: string, isStudent: IsStudent): Sourc
   if (download !== undefined) return findInFolder(unpacked(download), source, isStudent)
 
   const exportFolder = [path, ...loneEntry].find((folder) => existsSync(join(folder, exportMetadata)))
-  return exportFolder === undefined ? groupByStudent(entries, isStudent) : findInExport(exportFolder)
+  if (exportFolder === undefined) return groupByStudent(entries, isStudent, leftOut)
+
+  const exported = findInExport(exportFolder)
+  const work = exported.work.map((found) => ({
+    ...found,
+    incomplete: whatIsLeftOutOf([found.folder], leftOut) ?? found.incomplete,
+  }))
+  return { ...exported, work }
 }
 
 /** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
@@ -181,7 +198,11 @@ interface Item {
   readonly isFolder: boolean
 }
 
-function groupByStudent(entries: ReturnType<typeof listFolder>, isStudent: IsStudent): Source {
+function groupByStudent(
+  entries: ReturnType<typeof listFolder>,
+  isStudent: IsStudent,
+  leftOut: readonly LeftOut[],
+): Source {
   const people = new Map<string, { student: string; id: string | null; items: readonly Item[] }>()
   const skipped: string[] = []
 
@@ -208,7 +229,9 @@ function groupByStudent(entries: ReturnType<typeof listFolder>, isStudent: IsStu
   const work = [...people.values()].map(({ student, id, items }): FoundWork => {
     const authors = [{ student: oneLine(student), id, email: null }]
     const doubt = items.some(({ name }) => isMarkedLate(name)) ? "marked late" : undefined
-    return { authors, ...placeOf(items), doubt }
+    const { folder, incomplete } = placeOf(items)
+    const paths = items.map(({ path }) => path)
+    return { authors, folder, doubt, incomplete: whatIsLeftOutOf(paths, leftOut) ?? incomplete }
   })
   return { work, skipped, fetched: [], warnings: [] }
 }

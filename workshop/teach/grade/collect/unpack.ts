@@ -1,10 +1,10 @@
 /** Reads zip and tar archives that students have submitted, within limits on their size. */
 import { isUtf8 } from "node:buffer"
-import { readdirSync, readFileSync } from "node:fs"
+import { readdirSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
 import AdmZip from "adm-zip"
 import { Parser } from "tar"
-import { hasCode, hashOf, writeFiles } from "../../../lib/files.ts"
+import { hasCode } from "../../../lib/files.ts"
 
 export interface SubmittedFile {
   readonly path: string
@@ -22,7 +22,7 @@ interface UnpackTotals {
 }
 
 const maxEntries = 200_000
-const maxBytes = 2 ** 30
+export const maxBytes = 2 ** 30
 
 /**
  * Adds to the running totals, and throws if they exceed the limits. The total size is limited, since even small
@@ -116,18 +116,18 @@ function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[
   return files.map((entry) => {
     const { attr, size, time } = entry.header
     const isLink = attr >>> 28 === symbolicLinkType
-    return { path: pathOf(entry), size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
+    const path = decodeName(entry.rawEntryName).replaceAll("\\", "/") // some Windows programs write backslashes
+    return { path, size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
   })
 }
 
-/** A zip file can have thousands of folders in a path, which no real upload does. */
-const maxFoldersInPath = 100
+/** An archive can have paths of any size. These limits are far above a real upload's, and fit in our own zip files. */
+const maxPath = { segments: 100, bytes: 4096 }
 
-function pathOf({ rawEntryName }: AdmZip.IZipEntry): string {
-  const name = decodeName(rawEntryName)
-  if (name.split("/").length > maxFoldersInPath) throw new Error("a path in it is too deep")
-
-  return name.replaceAll("\\", "/") // some Windows programs write backslashes
+/** Says why we do not handle a path from an archive, or returns `undefined` if we do. */
+export function whyPathIsUnusable(path: string): "too deep" | "too long" | undefined {
+  if (path.split("/").length > maxPath.segments) return "too deep"
+  return Buffer.byteLength(path) > maxPath.bytes ? "too long" : undefined
 }
 
 function readEntry(entry: AdmZip.IZipEntry): Buffer {
@@ -205,25 +205,3 @@ function listTar(bytes: Buffer, wanted: (path: string) => boolean, unpacked: Unp
  * folder, or the reverse, or this file system may refuse its name.
  */
 export const badPathCodes = ["EEXIST", "EISDIR", "ENOTDIR", "ENAMETOOLONG", "EILSEQ", "ERR_INVALID_ARG_VALUE"]
-
-/** File systems allow 255 bytes, which a platform can exceed when it puts the student's name before the file's. */
-function shortenName(name: string): string {
-  const bytes = Buffer.from(name)
-  return bytes.length <= 255 ? name : `${bytes.toString("utf8", 0, 200)}${hashOf(name).slice(0, 8)}${name.slice(-8)}`
-}
-
-/**
- * Unpacks a class's archive into a folder. Students choose the names of their files, so a file is left out if its path
- * could lead into a classmate's folder, or cannot be written.
- */
-export function unpackInto(folder: string, file: string): void {
-  const goesOnlyDown = (path: string): boolean => !path.split("/").includes("..")
-
-  for (const { path, read } of openArchive(readFileSync(file), goesOnlyDown)) {
-    try {
-      if (read !== null) writeFiles(folder, [[path.split("/").map(shortenName).join("/"), read()]])
-    } catch (error) {
-      if (!hasCode(error, badPathCodes)) throw error
-    }
-  }
-}

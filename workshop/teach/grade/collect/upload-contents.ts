@@ -5,7 +5,14 @@ import { messageOf } from "../../../lib/text/style.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
 import { enclosingFolders, withLowerCaseCourseNames } from "./project-folders.ts"
 import { recognize } from "./recognize.ts"
-import { addToTotal, isArchive, openArchive, startsLikeArchive, type SubmittedFile } from "./unpack.ts"
+import {
+  addToTotal,
+  isArchive,
+  openArchive,
+  startsLikeArchive,
+  whyPathIsUnusable,
+  type SubmittedFile,
+} from "./unpack.ts"
 import {
   isStudentsFile,
   machineFaults,
@@ -35,6 +42,14 @@ const documentName = /^\.|\.(pdf|png|jpe?g|gif|webp|heic|mp4|mov|webm|doc|db|ini
 const isUnknownBinary = (name: string, bytes: Buffer): boolean =>
   !name.includes("/") && !documentName.test(name) && bytes.includes(0)
 
+/** @throws if the path is one that no real upload has, so that the archive counts as unreadable */
+function isWantedFromArchive(path: string): boolean {
+  const unusable = whyPathIsUnusable(path)
+  if (unusable !== undefined) throw new Error(`a path in it is ${unusable}`)
+
+  return isStudentsFile(path)
+}
+
 export function openUpload(upload: Upload): UploadContents {
   const files: InspectedFile[] = []
   const unreadable: Unreadable[] = [...upload.unreadable]
@@ -60,7 +75,7 @@ export function openUpload(upload: Upload): UploadContents {
       }
 
       if (archives.length === maxNestedArchives) throw new Error("it is inside too many other archives")
-      inspectAll(openArchive(bytes, isStudentsFile, total), [...archives, file.path])
+      inspectAll(openArchive(bytes, isWantedFromArchive, total), [...archives, file.path])
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
       unreadable.push({ reason: `${path} cannot be read (${messageOf(error)})`, evidence: hashOf(bytes) })

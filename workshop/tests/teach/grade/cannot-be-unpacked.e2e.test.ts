@@ -1,0 +1,51 @@
+/** Tests that an upload which cannot be unpacked is reported under its student's name, and holds up nobody else. */
+import { join } from "node:path"
+import AdmZip from "adm-zip"
+import { Header, Pax } from "tar"
+import { expect, test } from "vitest"
+import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
+import { formatAuthors } from "../../../teach/grade/collect/source.ts"
+import { CourseFolder } from "../../helpers/course-folder.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+import { runInProcess } from "../../helpers/run-here.ts"
+import { collectFrom, correctLog, logFile, zip } from "./uploads.ts"
+
+test.each([
+  ["too deep", "a/".repeat(101) + "x"],
+  ["too long", `${"a".repeat(250)}/`.repeat(17) + "x"],
+  ["leads out", "..\\x"],
+  ["does not allow", "a\0b"],
+])("a path in a class's archive that is refused as %j is only its own student's problem", (why, path) => {
+  const metadata =
+    "submission_1: { ':submitters': [{ ':name': Ada }] }\nsubmission_2: { ':submitters': [{ ':name': Eve }] }"
+  const layouts = [
+    { ada: "Ada_1_assignsubmission_file", eve: "Eve_2_assignsubmission_file", others: {} },
+    { ada: "week-3/ada", eve: "week-3/eve", others: {} },
+    { ada: "export/submission_1", eve: "export/submission_2", others: { "export/submission_metadata.yml": metadata } },
+  ]
+
+  for (const { ada, eve, others } of layouts) {
+    const archive = new AdmZip(zip({ [`${ada}/${logFile}`]: "by Ada", ...others }))
+    archive.addFile("x", Buffer.from("")).entryName = `${eve}/${path}` // `addFile` would tidy the path
+
+    const [ofAda, ofEve] = findSubmissions(join(makeFolder({ "class.zip": archive.toBuffer() }), "class.zip")).work
+    expect(collectFrom(ofAda?.folder ?? "").texts).toEqual(["by Ada"])
+    expect(ofAda?.incomplete).toBeUndefined()
+    expect(ofEve && formatAuthors(ofEve)).toMatch(/^eve/i)
+    expect(ofEve?.incomplete).toContain(why)
+  }
+})
+
+test("an archive with a name of 70,000 characters is only its own student's problem", async () => {
+  const path = `projects/lib/${"a".repeat(70_000)}`
+  const header = new Header({ path: "short", type: "File", mode: 0o644, size: 0 })
+  header.encode()
+  const blocks = [new Pax({ path }).encode(), header.block ?? Buffer.alloc(0), Buffer.alloc(1024)]
+  const source = makeFolder({ "ada.zip": zip({ [logFile]: correctLog() }), "eve.tar": Buffer.concat(blocks) })
+
+  const course = new CourseFolder()
+  const { out } = await runInProcess(...course.command(`${source} 4 --no-run`).split(" "))
+
+  expect(out).toMatch(/eve.*a path in it is too long/s)
+  expect(course.read("out/history/ada.html")).toContain("lastIndex")
+})
