@@ -7,12 +7,14 @@ import { withElapsedTime } from "../../lib/text/output.ts"
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { electionStage, raftStages, stagesOfWholeRaft } from "../../course/stages.ts"
 import { bundleText, bundleProject } from "../../test-runner/bundle/bundle.ts"
-import { limitBundler } from "../../test-runner/compile/node/bundler-process.ts"
 import { codeSourceForTool, referenceSource, subjectFromFiles } from "../../test-runner/compile/code-source.ts"
 import { requireOwnCode } from "../../test-runner/progress/own-code.ts"
 import { isStarted, UnfinishedWork } from "../../test-runner/progress/progress.ts"
-import { readSubmission } from "../grade/collect/read-submission.ts"
+import { isolateBundler } from "../../test-runner/sandbox/isolate-bundler.ts"
+import { readProjects } from "../grade/collect/read-submission.ts"
 import type { FoundWork } from "../grade/collect/source.ts"
+import { openUpload } from "../grade/collect/upload-contents.ts"
+import { listUpload } from "../grade/collect/upload.ts"
 import { runTrial, type TrialLimits, type TrialResult } from "./run-trial.ts"
 
 /** The result for a student's server: a violation, or the reason why the fuzzer did not run. */
@@ -21,7 +23,7 @@ export interface StudentOutcome {
   readonly verdict: TrialResult | NoSearch
 }
 
-type NoSearch = "not started" | "not finished" | "does not load" | typeof inAnotherLanguage
+type NoSearch = "cannot be read" | "not started" | "not finished" | "does not load" | typeof inAnotherLanguage
 
 /** The verdict for a Raft in Python or Go. The sandbox cannot run an interpreter or a compiler. */
 export const inAnotherLanguage = "not tried, since this command can run only TypeScript"
@@ -43,10 +45,12 @@ export async function tryTogether(
   limits: TrialLimits,
   onOutcome: (outcome: StudentOutcome) => void,
 ): Promise<readonly ClassOutcome[]> {
-  return await withCleanUp(async (after) => {
-    after(await limitBundler())
+  await isolateBundler()
 
+  return await withCleanUp(async (after) => {
     const folder = makeTempFolder("together")
+    after(() => removeTempFolder(folder))
+
     const program = join(folder, "trial.mjs")
     const { outputFiles } = await bundleText(referenceSource, 'import "./workshop/teach/together/trial.ts"', {})
     writeFileSync(program, outputFiles[0]?.text ?? "")
@@ -99,13 +103,17 @@ async function bundleRaft(
   submission: FoundWork,
   folder: string,
 ): Promise<{ readonly module: string | null; readonly problem?: NoSearch }> {
-  const { files } = readSubmission(submission, stagesOfWholeRaft)
+  const upload = openUpload(listUpload(submission.folder))
+  const { files } = readProjects(submission, upload, stagesOfWholeRaft)
+  const mayHideWork = upload.unreadable.length > 0 || submission.incomplete !== undefined
 
   return await withCleanUp(async (after) => {
     const subject = subjectFromFiles("a submission", electionStage, files)
     after(() => removeTempFolder(subject.sourceRoot))
 
-    if (!isStarted(electionStage, subject.sourceRoot)) return { module: null, problem: "not started" } as const
+    if (!isStarted(electionStage, subject.sourceRoot)) {
+      return { module: null, problem: mayHideWork ? "cannot be read" : "not started" } as const
+    }
 
     const usesOtherLanguage = raftStages.some((stage) => isInAnotherLanguage(stage, subject.sourceRoot))
     if (usesOtherLanguage) return { module: null, problem: inAnotherLanguage } as const

@@ -9,17 +9,17 @@ import { basename, dirname, join } from "#host/files"
 import { commandIn } from "../../languages/pipe/command.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf } from "../../course/project-files.ts"
-import { bundleInto } from "../../lib/bundle-cache.js"
 import { stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root, stateFolder } from "../../lib/root.ts"
+import { root } from "../../lib/root.ts"
 import { staleAdvice } from "../suite/mutants.ts"
 import type { Build, Failure } from "../suite/protocol.ts"
-import { sandboxedImports, isZod, replaceModules } from "../sandbox/sandboxed-imports.ts"
-import { computedImportAdvice, refuseComputedImports } from "../sandbox/computed-imports.ts"
+import { sandboxedImports, replaceModules } from "../sandbox/sandboxed-imports.ts"
 import { filePolicy, importPolicy } from "../sandbox/import-policy.ts"
 import { serverLauncherIn, referenceSource, type CodeSource } from "../compile/code-source.ts"
-import { bundleDefaults, compile, type CompileResult, type CompileOptions, firstErrorOf } from "../compile/compile.ts"
+import { compile, type CompileResult, type CompileOptions, firstErrorOf } from "../compile/compile.ts"
+import { computedImportAdvice } from "../compile/only-resolved-imports.ts"
+import { bundledZod, externalZod } from "./zod-in-one-file.ts"
 import { formatLocation } from "../../lib/location.ts"
 
 /** A project compiled to JavaScript files, together with all the projects it uses. */
@@ -70,6 +70,7 @@ export const computedImport = "unsupported-dynamic-import"
 const asInSandbox: CompileOptions = {
   inject: [join(root, "workshop/test-runner/sandbox/process.ts")],
   logOverride: { [computedImport]: "error" },
+  resolvesAll: true,
 }
 
 /**
@@ -94,13 +95,13 @@ export async function bundleProject(
     supported: { "dynamic-import": !isSandboxed }, // in a sandbox, the bundler must see every import
     sourcemap: sourceMaps && "inline",
     sourcesContent: hasSources,
-    hasLimits: isSandboxed,
+    isSubmission: isSandboxed,
     probed,
     external: earlier === undefined ? [] : stages.slice(0, stage.n - 1).map(({ name }) => `#${name}`),
     ...(emulates === "sandbox" && asInSandbox),
     ...pluginsFor(stage, source, options, program !== undefined),
   })
-  write(outputFiles)
+  writeInto(folder, outputFiles)
 
   const module = join(folder, "index.mjs")
   if (program === undefined) return { module, server: [], fallbacks }
@@ -128,13 +129,13 @@ function pluginsFor(
 
   const guardPlugins: esbuild.Plugin[] = []
   if (isSandboxed || emulates) guardPlugins.push(importPolicy(source.sourceRoot, isForSandbox))
-  if (isForSandbox) guardPlugins.push(refuseComputedImports(source.sourceRoot))
   if (emulates) guardPlugins.push(filePolicy(source, stage))
 
   const plugins: esbuild.Plugin[] = []
   if (isForSandbox) plugins.push(replaceModules(hasServer))
   if (earlier !== undefined) plugins.push(earlierProjectsIn(earlier))
-  plugins.push(isSandboxed ? sandboxedImports(source.sourceRoot, stage, zodInOneFile) : externalPackages)
+  plugins.push(isSandboxed ? bundledZod : externalZod)
+  plugins.push(isForSandbox ? sandboxedImports(source.sourceRoot, stage) : externalPackages)
 
   return { guardPlugins, plugins }
 }
@@ -159,14 +160,15 @@ export async function bundleEarlier(stage: Stage, folder: string): Promise<strin
     entryPoints: Object.fromEntries(stages.slice(0, stage.n - 1).map(({ name }) => [name, `#${name}`])),
     outdir: folder,
     splitting: true,
-    plugins: [externalPackages],
+    plugins: [externalZod, externalPackages],
   })
-  write(outputFiles)
+  writeInto(folder, outputFiles)
   return folder
 }
 
-function write(files: readonly esbuild.OutputFile[]): void {
-  for (const { path, contents } of files) writeFiles("", [[path, contents]])
+/** Takes only the names from the bundler, which may have read a submission and so must not choose where we write. */
+function writeInto(folder: string, files: readonly esbuild.OutputFile[]): void {
+  for (const { path, contents } of files) writeFiles(folder, [[basename(path), contents]])
 }
 
 const earlierProjectsIn = (folder: string): esbuild.Plugin => ({
@@ -195,33 +197,11 @@ const externalPackages: esbuild.Plugin = {
       const found = await builder.resolve(path, { kind, resolveDir, pluginData: externalPackages })
       if (found.errors.length > 0) return found
 
-      const result = { path: isZod(path) ? pathToFileURL(await zodInOneFile()).href : path, external: true }
+      const result = { path, external: true }
       resolvedPackages.set(path, result)
       return result
     })
   },
-}
-
-let zod: Promise<string> | undefined
-
-/**
- * Bundles zod's hundred files into one, which loads five times faster. This matters because a suite starts many
- * servers.
- */
-function zodInOneFile(): Promise<string> {
-  zod ??= bundleZod()
-  return zod
-}
-
-async function bundleZod(): Promise<string> {
-  const folder = join(stateFolder, "zod")
-  const isBundled = await bundleInto(root, folder, async () => {
-    const stdin = { contents: 'export * from "zod"\nexport { default } from "zod"', resolveDir: root }
-    const { build } = await import("esbuild")
-    return await build({ ...bundleDefaults, stdin, outdir: folder, minify: true, metafile: true, write: false })
-  })
-
-  return isBundled ? join(folder, "stdin.mjs") : join(root, "node_modules/zod/index.js")
 }
 
 /** @throws UsageError with the bundler's first error */

@@ -8,6 +8,7 @@ import { createQueue } from "../../lib/concurrency.ts"
 import type { CodeSource } from "./code-source.ts"
 import type { Fallback } from "./fallbacks.ts"
 import { Imports } from "./imports.ts"
+import { buildWithOnlyResolvedImports, type MemoryBuildOptions } from "./only-resolved-imports.ts"
 import { saveOutlines } from "./outline-cache.ts"
 import { readFilesPlugin, type FormatPath, type ProbedTexts } from "./read-files.ts"
 import { findUnmatched } from "./brackets.ts"
@@ -28,8 +29,13 @@ export interface CompileOptions extends esbuild.BuildOptions {
   /** How `import.meta.dirname` and `import.meta.filename` are written in the output. Default: as strings. */
   readonly formatPath?: FormatPath
   readonly probed?: ProbedTexts | undefined
-  /** Whether to limit the bundler's time and memory, as a submission requires. */
-  readonly hasLimits?: boolean
+  /**
+   * Whether the plugins resolve every import, so that anything else can be refused: see `only-resolved-imports.ts`.
+   * A submission's build always works in this way.
+   */
+  readonly resolvesAll?: boolean
+  /** Whether to use the bundler that runs in a sandbox: see `../sandbox/isolate-bundler.ts`. */
+  readonly isSubmission?: boolean
   /** Plugins that see every import first, and may refuse it. */
   readonly guardPlugins?: readonly esbuild.Plugin[]
 }
@@ -50,24 +56,27 @@ const enqueue = createQueue()
  * @throws esbuild's BuildFailure: see `toLoadFailure`
  */
 export function compile(source: CodeSource, options: CompileOptions): Promise<CompileResult> {
-  const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, hasLimits = false, probed, ...rest } = options
+  const { guardPlugins = [], plugins = [], formatPath = JSON.stringify, probed, ...others } = options
+  const { isSubmission = false, resolvesAll = false, ...rest } = others
 
   async function buildOnce(build: typeof esbuild.build): Promise<CompileResult> {
     const imports = new Imports(source, rest.external)
-    const built = await build({
+    const buildOptions: MemoryBuildOptions = {
       ...bundleDefaults,
       ...rest,
       absWorkingDir: source.sourceRoot,
       plugins: [...guardPlugins, imports.plugin, readFilesPlugin(source, formatPath, probed), ...plugins],
       metafile: true,
       write: false,
-    })
+    }
 
+    const failsClosed = isSubmission || resolvesAll
+    const built = await (failsClosed ? buildWithOnlyResolvedImports(build, buildOptions) : build(buildOptions))
     return { ...built, fallbacks: imports.fallbacks(built.metafile) }
   }
 
   return enqueue(async () => {
-    const built = await withBundler(buildOnce, hasLimits).catch(async (error: unknown) => {
+    const built = await withBundler(buildOnce, isSubmission).catch(async (error: unknown) => {
       await pointToBracket(source, firstErrorOf(error))
       throw error
     })

@@ -11,7 +11,7 @@ import { isInAnotherLanguage, languageOf } from "../../course/project-files.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import type { CodeSource } from "../compile/code-source.ts"
 import { StudentFiles } from "../compile/student-files.ts"
-import { isAvailable, isZod, refuse } from "./sandboxed-imports.ts"
+import { isAvailable, refuse, zodImport } from "./sandboxed-imports.ts"
 import { isTooLarge, limits, sourcesBelow, whyFileIsNotGraded } from "./graded-files.ts"
 import { buildsOn } from "../../course/imported-stages.ts"
 
@@ -47,7 +47,7 @@ export function importPolicy(sourceRoot: string, isForSandbox: boolean): Plugin 
     if (!files.has(importer)) return undefined
 
     // An earlier project may be the reference solution, whose source `with { type: "text" }` would give away.
-    const isProvided = /^#\d/.test(path) || isZod(path)
+    const isProvided = /^#\d/.test(path) || zodImport.test(path)
     if (isProvided) return attributes.type === undefined ? undefined : "it can be imported only as a module"
 
     if (isAbsolute(path)) return "it is outside projects/ on the grader's machine; use a relative path"
@@ -65,13 +65,7 @@ export function importPolicy(sourceRoot: string, isForSandbox: boolean): Plugin 
     setup: (builder) => {
       builder.onResolve({ filter: /.*/, namespace: "file" }, (args) => {
         const why = whyRefused(args)
-        if (why !== undefined) return refuse(args, why)
-
-        // Left to itself, the bundler would look further, for example where a `package.json` of the student's points.
-        const { path, importer } = args
-        const isMissing =
-          isForSandbox && files.has(importer) && path.startsWith(".") && files.find(importer, path) === undefined
-        return isMissing ? { errors: [{ text: `Could not resolve "${path}"` }] } : undefined
+        return why === undefined ? undefined : refuse(args, why)
       })
     },
   }

@@ -3,7 +3,8 @@ import console from "node:console"
 import fs from "node:fs"
 import { isBuiltin } from "node:module"
 import type { OnResolveArgs, OnResolveResult, Plugin } from "esbuild"
-import type { Stage } from "../../course/stages.ts"
+import { join, sep } from "#host/files"
+import { folder, type Stage } from "../../course/stages.ts"
 import { StudentFiles } from "../compile/student-files.ts"
 import { allowedModules } from "./lockdown.ts"
 
@@ -16,31 +17,31 @@ const nameOf = (path: string): string => path.replace(/^node:/, "")
 export const isAvailable = (path: string): boolean =>
   Object.hasOwn(replacedModules, nameOf(path)) || allowedModules.has(nameOf(path))
 
-/** Whether an import is of zod. An editor's automatic import may choose either of its two paths. */
-export const isZod = (path: string): boolean => path === "zod" || path === "zod/v4"
+/** Matches an import of zod. An editor's automatic import may choose either of its two paths. */
+export const zodImport = /^zod(\/v4)?$/
 
 /**
- * Resolves a submission's imports to the files that `import-policy.ts` has judged. The bundler runs with our
- * permissions, so it never gets to resolve a submission's path by its own rules.
+ * Resolves a submission's imports to Node's modules, and to the files that `import-policy.ts` has judged. The bundler
+ * never resolves them by its own rules, which would follow a `package.json` of the student's, for example.
  * @param sourceRoot  the folder with the submission's `projects/`
- * @param stage  the project being graded. Unused files from earlier projects are omitted, since zod alone would add
+ * @param stage  the project being tested. Unused files from earlier projects are omitted, since zod alone would add
  *   40 ms to every test
- * @param zod  the path to zod
  */
-export function sandboxedImports(sourceRoot: string, { name }: Stage, zod: () => Promise<string>): Plugin {
+export function sandboxedImports(sourceRoot: string, stage: Stage): Plugin {
   const files = new StudentFiles(sourceRoot)
+  const projectFolder = join(sourceRoot, folder("projects", stage), sep)
+
   return {
     name: "sandboxed imports",
     setup: (builder) => {
       builder.onResolve({ filter: /.*/ }, async (args): Promise<OnResolveResult | undefined> => {
-        const { path, importer } = args
+        const { path, importer, kind } = args
+        if (kind === "entry-point") return { path } // we have chosen it ourselves
         if (isBuiltin(path)) return resolveBuiltIn(args)
-        if (isZod(path)) return { path: await zod() }
-        if (!files.has(importer)) return undefined
 
-        const found = files.find(importer, path)
-        if (found === undefined) return refuse(args, "there is no such file in projects/")
-        if (found.includes(`/${name}/`)) return { path: found }
+        const found = files.has(importer) ? files.find(importer, path) : undefined
+        if (found === undefined) return undefined
+        if (found.startsWith(projectFolder)) return { path: found }
 
         const outline = await files.outline(importer)
         const isImportedForEffects = outline?.bare.has(path) === true
@@ -65,7 +66,9 @@ export function replaceModules(hasServer: boolean): Plugin {
     name: "replaced modules",
     setup: (builder) => {
       builder.onResolve({ filter }, ({ path, namespace }) =>
-        hasServer && namespace === "replaced" ? undefined : { path: nameOf(path), namespace: "replaced" },
+        hasServer && namespace === "replaced"
+          ? { path, external: true }
+          : { path: nameOf(path), namespace: "replaced" },
       )
 
       builder.onLoad({ filter: /.*/, namespace: "replaced" }, ({ path }) => {

@@ -1,14 +1,11 @@
 /** Starts Node in a sandbox, signals it, and cleans up after it. */
-import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process"
+import type { ChildProcessWithoutNullStreams } from "node:child_process"
 import { constants } from "node:os"
-import { Writable } from "node:stream"
 import { hasCode } from "../../lib/files.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { bubblewrapCommand, seccompDescriptor } from "./bubblewrap.ts"
-import { inheritableDescriptors } from "./inheritable-descriptors.ts"
+import { launch } from "./launch.ts"
 import { SandboxFiles } from "./sandbox-files.ts"
 import { withoutEval, type Sandbox } from "./sandbox.ts"
-import { seccompFilter } from "./seccomp.ts"
 
 interface NodeArguments {
   /** Node's own options. */
@@ -31,17 +28,17 @@ export class SandboxedProcess {
     const { folder, readable, links } = files
     this.#files = files
 
-    const { bubblewrap, memory } = sandbox
-    const isolation = bubblewrap ? bubblewrapCommand(bubblewrap, { folder, folderMiB: memory, readable, links }) : []
+    const { bubblewrap, memory, seconds } = sandbox
     const node = [process.execPath, ...restrictingFlags(sandbox, files), ...flags, files.program, ...args]
 
-    // `detached` makes a new session, which has its own process group and no terminal.
-    const options = { detached: true, env: files.environment, cwd: folder, stdio: descriptorsFor(sandbox) }
-    this.child = spawn("/bin/sh", ["-c", launchScript(sandbox), "sh", ...isolation, ...node], options)
-
-    // If bubblewrap fails before it has read the filter, its exit says so.
-    const filterPipe = bubblewrap && this.child.stdio[seccompDescriptor]
-    if (filterPipe instanceof Writable) filterPipe.on("error", () => undefined).end(seccompFilter())
+    this.child = launch(node, {
+      bubblewrap,
+      mounts: { folder, folderMiB: memory, readable, links },
+      cwd: folder,
+      env: files.environment,
+      memoryMiB: memory + reservedForCode,
+      cpuSeconds: seconds,
+    })
   }
 
   /** Takes away the files that a suite needs only to load. Call this before it gets any untrusted code. */
@@ -81,13 +78,6 @@ export class SandboxedProcess {
   }
 }
 
-/** `spawn` cannot close a descriptor that the process would inherit, so an unused pipe takes the place of each. */
-function descriptorsFor({ bubblewrap }: Sandbox): ("pipe" | undefined)[] {
-  const standardStreams = [0, 1, 2]
-  const piped = [...standardStreams, ...(bubblewrap ? [seccompDescriptor] : []), ...inheritableDescriptors()]
-  return Array.from({ length: Math.max(...piped) + 1 }, (_, i) => (piped.includes(i) ? "pipe" : undefined))
-}
-
 /** On SIGUSR1, Node opens a debugger through which any local process can run code, unless the signal has a listener. */
 function keepDebuggerClosed(): void {
   if (process.listenerCount("SIGUSR1") === 0) process.on("SIGUSR1", () => undefined)
@@ -98,18 +88,6 @@ function keepDebuggerClosed(): void {
  * are not used.
  */
 const reservedForCode = parseInt(process.versions.node) >= 24 ? 512 : 0
-
-/** A shell script that sets the limits, and then becomes the command in its arguments. */
-function launchScript({ memory, seconds }: Sandbox): string {
-  return [
-    "ulimit -c 0", // no core dumps
-    "ulimit -f 200000", // the size of a file, in blocks
-    `ulimit -t ${seconds}`, // CPU time
-    `ulimit -d ${(memory + reservedForCode) * 1024}`, // memory, in KiB
-    "trap '' INT ALRM", // bubblewrap must survive the signals that are meant for Node, which stops ignoring them
-    'exec "$@"',
-  ].join("; ")
-}
 
 /**
  * Turns on Node's permission model (https://nodejs.org/api/permissions.html): no processes, threads or add-ons, and

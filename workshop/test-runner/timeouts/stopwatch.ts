@@ -40,14 +40,11 @@ export const canMeasureTime = async (): Promise<boolean> => (await processesFrom
 /** Adds up the time of a process and its descendants. */
 export class Stopwatch {
   readonly #pid: number
-  readonly #includes: (process: ProcessInfo) => boolean
   #cpu = 0
   #times = noTime
 
-  /** @param includes  selects the processes whose time counts */
-  constructor(pid: number, includes: (process: ProcessInfo) => boolean = () => true) {
+  constructor(pid: number) {
     this.#pid = pid
-    this.#includes = includes
   }
 
   /**
@@ -57,7 +54,7 @@ export class Stopwatch {
    *   time
    */
   async sample(isWaitingForUs = false): Promise<Sample> {
-    const all = (await processesFrom(this.#pid))?.filter(this.#includes)
+    const all = await processesFrom(this.#pid)
     // If the system cannot tell, make a cautious guess.
     if (all === undefined) return this.#add({ computed: 0.25 * samplingInterval, slept: 0.75 * samplingInterval }, [])
     if (all.length === 0) return this.#add({ computed: 0, slept: 0 }, [])

@@ -50,11 +50,11 @@ test.runIf(process.platform === "linux")("a submission does not inherit a file t
 
 describe.skipIf(process.platform === "win32")("together", () => {
   /** The verdict for a correct Raft that also runs this code when it loads. */
-  async function verdictWith(code: string, seconds: number) {
+  async function verdictWith(code: string, seconds: number, otherFiles: Readonly<Record<string, string>> = {}) {
     const index = "projects/07-leader-election/index.ts"
     const files = referenceSubmission(undefined)
     const folder = makeFolder()
-    writeFiles(folder, files)
+    writeFiles(folder, [...files, ...Object.entries(otherFiles)])
     writeFiles(folder, [[index, `${String(files.get(index))}\n${code}`]])
 
     const outcomes: StudentOutcome[] = []
@@ -67,6 +67,19 @@ describe.skipIf(process.platform === "win32")("together", () => {
     expect(await verdictWith("await new Promise((done) => setTimeout(done, 3_600_000))", 1)).toBe(
       "crashes or does not finish",
     )
+  })
+
+  test("refuses a computed import", async () => {
+    const helper = { "projects/lib/helper": 'await import("../../../../../solutions/04-the-log/" + process.pid)' }
+    expect(await verdictWith('import "../lib/helper"', 300, helper)).toBe("does not load")
+  })
+
+  test("says whose upload cannot be read", async () => {
+    const work = { authors: [{ student: "eve", id: null, email: null }], folder: makeFolder({ "work.zip": "PK" }) }
+    const outcomes: StudentOutcome[] = []
+    await tryTogether([work], { schedules: 1, seconds: 300 }, (outcome) => outcomes.push(outcome))
+
+    expect(outcomes).toEqual([{ student: "eve", verdict: "cannot be read" }])
   })
 
   test("does not believe a verdict that a submission prints", async () => {

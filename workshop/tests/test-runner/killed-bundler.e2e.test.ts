@@ -1,20 +1,48 @@
 /** A system that is short of memory may kill the bundler. In grading, the code must not get the blame. */
+import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { type Plugin, transform } from "esbuild"
-import { expect, test, vi } from "vitest"
+import { afterEach, beforeAll, expect, test, vi } from "vitest"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { compile } from "../../test-runner/compile/compile.ts"
 import { parseOutline } from "../../test-runner/compile/outline.ts"
-import { retryIfKilled } from "../../test-runner/compile/node/bundler-process.ts"
+import { ordinaryBundler } from "../../test-runner/compile/node/bundler-process.ts"
+import { isolateBundler } from "../../test-runner/sandbox/isolate-bundler.ts"
 
 const isLinux = process.platform === "linux"
 
+/** Returns an empty text if the process has exited, as one that an earlier test has killed may do at any moment. */
+function readProc(pid: string, file: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${file}`, "utf8")
+  } catch {
+    return ""
+  }
+}
+
+function descendantsOf(pid: string): readonly string[] {
+  const children = readProc(pid, `task/${pid}/children`).match(/\d+/g) ?? []
+  return children.flatMap((child) => [child, ...descendantsOf(child)])
+}
+
+/** Kills every esbuild of this process, in a sandbox or not. */
 function killBundler(): void {
-  const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").trim().split(" ")
-  const bundlers = children.filter((pid) => readFileSync(`/proc/${pid}/comm`, "utf8").includes("esbuild"))
+  const bundlers = descendantsOf(String(process.pid)).filter((pid) => readProc(pid, "comm").includes("esbuild"))
 
   expect(bundlers).not.toEqual([])
-  for (const pid of bundlers) process.kill(Number(pid), "SIGKILL")
+  spawnSync("sh", ["-c", 'kill -KILL "$@"', "sh", ...bundlers])
+}
+
+/** Replaces the processes that have been killed, so that no test depends on the one before it. */
+async function startBundlers(): Promise<void> {
+  await isolateBundler()
+  await parseOutline("")
+  for (const isSubmission of [true, false]) await compile(referenceSource, { stdin: { contents: "" }, isSubmission })
+}
+
+if (isLinux) {
+  beforeAll(startBundlers)
+  afterEach(startBundlers)
 }
 
 test.runIf(isLinux)("a build succeeds although the bundler is killed in the middle of it", async () => {
@@ -24,29 +52,34 @@ test.runIf(isLinux)("a build succeeds although the bundler is killed in the midd
     setup: (builder) => builder.onStart(() => (++builds === 1 ? killBundler() : undefined)),
   }
 
-  const options = { stdin: { contents: "export const answer = 42" }, plugins: [killer], hasLimits: true }
+  const options = { stdin: { contents: "export const answer = 42" }, plugins: [killer], isSubmission: true }
   const { outputFiles } = await compile(referenceSource, options)
   expect(outputFiles[0]?.text).toContain("42")
 })
 
 test.runIf(isLinux)("files are not taken for unparsable because the bundler has been killed", async () => {
-  await parseOutline("")
   killBundler()
 
   const outlines = await Promise.all(["export const a = 1", "export const b = 2"].map(parseOutline))
   expect(outlines.map((outline) => [...(outline?.exports.keys() ?? [])])).toEqual([["a"], ["b"]])
 })
 
+test.runIf(isLinux)("several requests that fail together all go to the same new bundler", async () => {
+  killBundler()
+
+  const compiled = ["1", "2"].map((text) => ordinaryBundler.retryIfKilled((library) => library.transform(text)))
+  expect(await Promise.all(compiled)).toMatchObject([{ code: "1;\n" }, { code: "2;\n" }])
+})
+
 test.runIf(isLinux)("a request that begins while the bundler is being replaced waits for the new one", async () => {
   const request = () => transform("1")
-  await request()
   killBundler()
 
   const failing = request()
-  const first = retryIfKilled(vi.fn(request).mockReturnValueOnce(failing))
+  const first = ordinaryBundler.retryIfKilled(vi.fn(request).mockReturnValueOnce(failing))
   await failing.catch(() => undefined) // `first` has now begun to replace the bundler
 
   const second = vi.fn(request)
-  await Promise.all([first, retryIfKilled(second)])
+  await Promise.all([first, ordinaryBundler.retryIfKilled(second)])
   expect(second).toHaveBeenCalledOnce()
 })

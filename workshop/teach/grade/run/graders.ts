@@ -5,7 +5,6 @@ import { readSpec } from "../../../course/spec.ts"
 import type { Stage } from "../../../course/stages.ts"
 import type { After } from "../../../lib/clean-up.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { limitBundler } from "../../../test-runner/compile/node/bundler-process.ts"
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import type { Result, ProjectFiles } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
@@ -16,6 +15,7 @@ import { requireFairTests, requireUsefulFiles } from "./private-tests.ts"
 import { withPublicMessages } from "./secrets.ts"
 import { SubmissionGrader } from "./submission-grader.ts"
 import { toTestRecords } from "./test-records.ts"
+import { limitTrustedMemory } from "./trusted-memory.ts"
 
 export interface Graders {
   /**
@@ -33,7 +33,7 @@ export interface Graders {
 
 /** @param after  registers what ends the graders' processes */
 export async function startGraders({ settings, privateTests }: Course, after: After): Promise<Graders> {
-  after(await limitBundler())
+  after(await limitTrustedMemory())
 
   function gradersWith(tests: PrivateTests, seedShift: number) {
     const { earlierProjects: on, limits } = settings

@@ -43,7 +43,7 @@ const filesInMemory: esbuild.Plugin = {
   },
 }
 
-export async function withBundler<T>(attempt: (bundle: typeof esbuild.build) => Promise<T>, _hasLimits: boolean) {
+export async function withBundler<T>(attempt: (bundle: typeof esbuild.build) => Promise<T>, _isSubmission: boolean) {
   return await attempt((options) => build({ ...options, plugins: [...(options.plugins ?? []), filesInMemory] }))
 }
 

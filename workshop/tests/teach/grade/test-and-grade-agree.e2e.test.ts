@@ -16,7 +16,7 @@ import { writeFiles } from "../../../lib/files.ts"
 import { root } from "../../../lib/root.ts"
 import { codeSourceFor, subjectFromFiles, type Subject } from "../../../test-runner/compile/code-source.ts"
 import { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
-import { computedImportAdvice } from "../../../test-runner/sandbox/computed-imports.ts"
+import { computedImportAdvice } from "../../../test-runner/compile/only-resolved-imports.ts"
 import { whyPathOrSizeIsRejected } from "../../../test-runner/sandbox/graded-files.ts"
 import { builtInAdvice } from "../../../test-runner/suite/load-project.ts"
 import { graderOptions, onlyTests } from "../../helpers/fixtures.ts"
@@ -101,6 +101,27 @@ test.each<[code: string, named: string, ...helpers: string[]]>([
   expect(fromTest).toContain(named)
   for (const message of [fromTest, fromGrade]) expect(message).toContain(`${projectFolder}/index.ts:2`)
   for (const path of [root, ".workshop", "workshop-sandbox"]) expect(fromGrade).not.toContain(path)
+})
+
+test("both refuse a computed import in a file without an extension", async () => {
+  const subject = projectWith('import "../lib/helper"')
+  writeFiles(subject.sourceRoot, [["projects/lib/helper", "\nawait import(`../04-the-log/${process.pid}.ts`)"]])
+
+  for (const message of [await runTest(subject), await runGrader(subject.sourceRoot)]) {
+    expect(message).toContain(`projects/lib/helper:2: ${computedImportAdvice}`)
+  }
+})
+
+test("both read a file as the type that its import names", async () => {
+  const code = `
+    import text from "./a.ts" with { type: "text" }; import bytes from "./a.ts" with { type: "bytes" }
+    import list from "./list.txt" with { type: "json" }
+    if (text !== ${JSON.stringify(helper)} || bytes.length !== text.length || list[0] !== 1) throw new Error()`
+  const subject = projectWith(code, "a.ts")
+  writeFiles(join(subject.sourceRoot, projectFolder), [["list.txt", "[1]"]])
+
+  expect(await runTest(subject)).toBe("passed")
+  expect(await runGrader(subject.sourceRoot)).toBe("passed")
 })
 
 test("both refuse the same things at run time", async () => {

@@ -2,12 +2,15 @@
  * Pins what the grader says about an import or a file that it refuses. A later layer would refuse some of these too,
  * so only the message shows that the student gets the right explanation.
  */
-import { expect, test } from "vitest"
+import { beforeAll, expect, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { logStage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { bundleProject, toLoadFailure } from "../../../test-runner/bundle/bundle.ts"
 import { codeSourceFor, subjectFromFiles } from "../../../test-runner/compile/code-source.ts"
+import { isolateBundler } from "../../../test-runner/sandbox/isolate-bundler.ts"
+
+beforeAll(isolateBundler)
 
 const file = "projects/04-the-log/index.ts"
 const solution = "solutions/04-the-log/index.ts"

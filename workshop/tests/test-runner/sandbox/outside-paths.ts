@@ -1,6 +1,6 @@
 /**
- * The ways in which a submission can name a file outside its folder. Our tools read a submission with the instructor's
- * permissions, before any sandbox exists, so none of them may follow such a path.
+ * The ways in which a submission can name a file outside its folder. Without bubblewrap, our tools read it with the
+ * instructor's permissions, so none of them may follow such a path.
  */
 import { dirname } from "node:path"
 
@@ -81,6 +81,13 @@ export const outsidePaths: readonly OutsidePath[] = [
   {
     name: "an import() with a variable",
     filesFor: (secret) => ({ "index.ts": `await import("${fromRoot(dirname(secret))}/" + process.pid + ".js")` }),
+  },
+  {
+    name: "such an import() in a file without an extension",
+    filesFor: (secret) => ({
+      "index.ts": 'import { read } from "../lib/helper"\nthrow new Error((await read("secret")).default)',
+      "../lib/helper": `export const read = (name) => import("${fromRoot(dirname(secret))}/" + name + ".txt")`,
+    }),
   },
   {
     name: "a disguised require() with a variable",

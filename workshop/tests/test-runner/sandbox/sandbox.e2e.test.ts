@@ -6,7 +6,6 @@ import { toTestRecord } from "../../../teach/grade/run/test-records.ts"
 import { nothingPrivate } from "../../../teach/grade/settings/private.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import type { TestOutcome } from "../../../test-runner/run/outcome.ts"
-import { limitBundler } from "../../../test-runner/compile/node/bundler-process.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { writeFiles } from "../../../lib/files.ts"
 import { applyEdits } from "../../../test-runner/suite/mutants.ts"
@@ -71,16 +70,12 @@ describe.each(sandboxKinds)("attacks $kind", ({ bubblewrap }) => {
   if (!bubblewrap) beforeAll(() => replaceBubblewrap())
 
   beforeAll(async () => {
-    const liftLimit = await limitBundler()
-
     const withoutAttack = await grade(submissionOf(sourceWithAttack({})))
     expect(failedIds(withoutAttack)).toEqual(["4a.1"])
 
     // Shows that a successful attack would be detected.
     const afterSuccess = await grade(submissionOf(sourceWithAttack({ code: "won = true" })))
     expect(failedIds(afterSuccess)).toEqual([])
-
-    return liftLimit // later test files run in this process
   })
 
   test.concurrent.each(tried)("$name", async (attack) => {
@@ -99,6 +94,8 @@ describe.each(sandboxKinds)("attacks $kind", ({ bubblewrap }) => {
 })
 
 test.each(outsidePaths)("a submission learns nothing about a private file through $name", async ({ filesFor }) => {
+  onTestFinished(replaceBubblewrap()) // which would hide the file anyway: see bundler.e2e.test.ts
+
   const secret = join(makeFolder(), "private/secret")
   const planning = parseStage("3")
   const folder = makeFolder()
