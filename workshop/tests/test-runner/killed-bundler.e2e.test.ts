@@ -1,12 +1,13 @@
 /** A system that is short of memory may kill the bundler. In grading, the code must not get the blame. */
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
-import { type Plugin, transform } from "esbuild"
+import { setImmediate } from "node:timers/promises"
+import { build, type Plugin, transform } from "esbuild"
 import { afterEach, beforeAll, expect, test, vi } from "vitest"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { compile } from "../../test-runner/compile/compile.ts"
 import { parseOutline } from "../../test-runner/compile/outline.ts"
-import { ordinaryBundler } from "../../test-runner/compile/node/bundler-process.ts"
+import { BundlerProcess, ordinaryBundler } from "../../test-runner/compile/node/bundler-process.ts"
 import { isolateBundler } from "../../test-runner/sandbox/isolate-bundler.ts"
 
 const isLinux = process.platform === "linux"
@@ -71,15 +72,20 @@ test.runIf(isLinux)("several requests that fail together all go to the same new 
   expect(await Promise.all(compiled)).toMatchObject([{ code: "1;\n" }, { code: "2;\n" }])
 })
 
-test.runIf(isLinux)("a request that begins while the bundler is being replaced waits for the new one", async () => {
-  const request = () => transform("1")
-  killBundler()
+test("a request that begins while the bundler is being replaced waits for the new one", async () => {
+  const events: string[] = []
+  let second: Promise<unknown> | undefined
 
-  const failing = request()
-  const first = ordinaryBundler.retryIfKilled(vi.fn(request).mockReturnValueOnce(failing))
-  await failing.catch(() => undefined) // `first` has now begun to replace the bundler
+  async function stop(): Promise<void> {
+    second = bundler.retryIfKilled(() => Promise.resolve(events.push("second request")))
+    await setImmediate() // everything that does not wait for the stop runs before this
+    events.push("stopped")
+  }
 
-  const second = vi.fn(request)
-  await Promise.all([first, ordinaryBundler.retryIfKilled(second)])
-  expect(second).toHaveBeenCalledOnce()
+  const bundler = new BundlerProcess(() => Promise.resolve({ build, transform, stop }))
+  const diesOnce = vi.fn(() => Promise.resolve()).mockRejectedValueOnce(new Error("The service was stopped"))
+  await bundler.retryIfKilled(diesOnce)
+  await second
+
+  expect(events).toEqual(["stopped", "second request"])
 })
