@@ -1,5 +1,6 @@
 /** Splits TypeScript into tokens. Unlike parsing, this is quick, and works on a file with most syntax errors. */
-import { tokenizer, tokTypes, type TokenType } from "acorn"
+import { tokTypes, type TokenType } from "acorn"
+import { LimitedParser } from "./limited-parser.ts"
 
 /** Whether a file has an identifier with this name. Comments and strings do not count. */
 export function hasIdentifier(text: string, name: string): boolean {
@@ -14,7 +15,7 @@ export function hasString(text: string, matches: (value: string) => boolean): bo
 /** Reads only as far as the first match. A file that cannot be split into tokens may have one, so it counts too. */
 function hasToken(text: string, types: readonly TokenType[], matches: (value: string) => boolean): boolean {
   try {
-    for (const token of tokenizer(text, { ecmaVersion: "latest" })) {
+    for (const token of LimitedParser.tokenizer(text, { ecmaVersion: "latest" })) {
       if (types.includes(token.type) && "value" in token && matches(String(token.value))) return true
     }
     return false

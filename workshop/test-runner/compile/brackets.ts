@@ -65,11 +65,11 @@ function isOutside(token: Token, opener: Token): boolean {
  * Splits the text into tokens. Returns an empty list if that is impossible, for example because a string does not end.
  */
 async function tokensOf(text: string): Promise<readonly Token[]> {
-  const { tokenizer } = await import("acorn")
+  const { LimitedParser } = await import("../../lib/limited-parser.ts")
   const indents = text.split("\n").map((line) => line.search(/\S/))
 
   try {
-    return [...tokenizer(text, { ecmaVersion: "latest", locations: true })].map(({ type, loc }) => {
+    return [...LimitedParser.tokenizer(text, { ecmaVersion: "latest", locations: true })].map(({ type, loc }) => {
       const { line = 1, column } = loc?.start ?? {}
       const indent = indents[line - 1] ?? 0
       return { text: type.label, line, indent, beginsLine: column === indent }

@@ -15,7 +15,10 @@ export interface Outline {
   readonly imports: ReadonlyMap<string, Import>
   /** The paths in `import "path"`. */
   readonly bare: ReadonlySet<string>
-  /** The top-level functions, classes and variables, by local name. */
+  /**
+   * The top-level functions, classes and variables, by local name. Code that belongs to several of them has a made-up
+   * name, which each of them uses.
+   */
   readonly declarations: ReadonlyMap<string, Declaration>
 }
 
@@ -42,12 +45,12 @@ interface Stub {
 
 /** @returns `undefined` if the text does not parse */
 export async function parseOutline(text: string): Promise<Outline | undefined> {
-  const { parse } = await import("acorn")
+  const { LimitedParser } = await import("../../lib/limited-parser.ts")
   try {
     // This removes types and unused imports, turns all exports into one list, and renames locals that hide a top-level
     // name.
     const code = await transform(text, { loader: "ts", format: "esm", target: "node20", tsconfigRaw: {} })
-    return outline(parse(code, { ecmaVersion: "latest", sourceType: "module" }))
+    return outline(LimitedParser.parse(code, { ecmaVersion: "latest", sourceType: "module" }))
   } catch {
     return undefined
   }
@@ -117,17 +120,22 @@ function declarationsIn(code: readonly AnyNode[], imports: Map<string, Import>):
   const declarations = new Map<string, Declaration>()
   for (const name of code.flatMap(declaredBy)) declarations.set(name, { uses: new Set(), stubs: [], size: 0 })
 
-  for (const node of code) {
-    const { uses, stubs, size } = scan(node, imports)
+  for (const [i, node] of code.entries()) {
+    const found = scan(node, imports)
     // A statement such as `table.put = …` may change anything that it mentions.
     const declared = declaredBy(node)
-    for (const name of declared.length > 0 ? declared : uses) {
-      const declaration = declarations.get(name)
-      if (!declaration) continue
+    const names = declared.length > 0 ? declared : [...found.uses]
+    const owners = names.flatMap((name) => declarations.get(name) ?? [])
 
-      for (const used of uses) declaration.uses.add(used)
-      declaration.stubs.push(...stubs)
-      declaration.size += size
+    // A copy for each of several owners would make the outline grow with the square of the file's size.
+    const [owner, ...others] = owners
+    if (owner && others.length === 0) {
+      for (const used of found.uses) owner.uses.add(used)
+      owner.stubs.push(...found.stubs)
+      owner.size += found.size
+    } else {
+      declarations.set(`statement ${i}`, found)
+      for (const { uses } of owners) uses.add(`statement ${i}`)
     }
   }
 

@@ -1,5 +1,5 @@
 /** Follows names through a student's files, to find where each export is declared and whether it is finished. */
-import { basename, dirname, isFile, join, namesIn, readText, relative, sep } from "#host/files"
+import { dirname, isFile, join, namesIn, readText, relative, sep } from "#host/files"
 import { memoize } from "../../lib/memoize.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { applyEdits } from "../suite/mutants.ts"
@@ -24,12 +24,6 @@ export type StudentExport = DeclaredExport & {
   /** Whether its code is no longer the skeleton's, whatever has happened elsewhere in its file. */
   readonly isBegun: boolean
 } & ({ readonly state: "missing" } | { readonly state: "unfinished" | "finished"; readonly at: ExportLocation })
-
-/**
- * The longest path that `#inAnyCase` looks up. It recurses once for each folder, and a submission must not overflow our
- * stack.
- */
-const maxPathLength = 1_000
 
 /** The files below one `projects/` folder. Each is read once, so use a new object after a change. */
 export class StudentFiles {
@@ -75,13 +69,25 @@ export class StudentFiles {
    * the case of a name changes. An import that works on a student's machine must also work on the grader's Linux.
    */
   #inAnyCase(path: string): string {
-    if (!this.has(path) || path.length > maxPathLength) return path
+    const top = join(this.#sourceRoot, "projects")
 
-    const parent = this.#inAnyCase(dirname(path))
-    const name = basename(path)
-    const alike = namesIn(parent).filter((entry) => foldCase(entry) === foldCase(name))
-    return join(parent, alike.includes(name) ? name : (alike[0] ?? name))
+    let onDisk = top
+    for (const name of path.slice(top.length + 1).split(sep)) {
+      const spellings = this.#spellingsIn(onDisk)
+      const spelled = spellings.get(name) ?? spellings.get(foldCase(name))
+      if (spelled === undefined) return path
+
+      onDisk = join(onDisk, spelled)
+    }
+    return onDisk
   }
+
+  /** The names in a folder, by themselves and by their folded forms. A name that is spelled exactly wins. */
+  readonly #spellingsIn = memoize((path: string): ReadonlyMap<string, string> => {
+    const names = namesIn(path)
+    const folded = names.toReversed().map((name) => [foldCase(name), name] as const)
+    return new Map([...folded, ...names.map((name) => [name, name] as const)])
+  })
 
   /** Like `find`, but only for the modules that have an outline. */
   resolve(importer: string, imported: string): string | undefined {
