@@ -135,7 +135,10 @@ function pluginsFor(
   if (isForSandbox) plugins.push(replaceModules(hasServer))
   if (earlier !== undefined) plugins.push(earlierProjectsIn(earlier))
   plugins.push(isSandboxed ? bundledZod : externalZod)
-  plugins.push(isForSandbox ? sandboxedImports(source.sourceRoot, stage) : externalPackages)
+
+  // The sandbox loads the bundle again for every test, and an unused file that imports zod would add 40 ms to each.
+  const trimmed = isSandboxed ? stages.slice(0, stage.n - 1) : []
+  plugins.push(isForSandbox ? sandboxedImports(source.sourceRoot, trimmed) : externalPackages)
 
   return { guardPlugins, plugins }
 }

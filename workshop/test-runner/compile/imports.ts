@@ -6,7 +6,7 @@
  *     export { RespDecoder } from <solutions/01-kv-server/optional/resp.ts>
  */
 import type { Metafile, OnResolveArgs, OnResolveResult, Plugin } from "esbuild"
-import { dirname, join, relative, resolve, sep } from "#host/files"
+import { dirname, isFile, join, relative, resolve, sep } from "#host/files"
 import { languageOf } from "../../course/project-files.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
@@ -169,6 +169,8 @@ export class Imports {
     if (this.#source.referenceProjects.includes(stage.n)) return resolveToReference({ stage, file: "index.ts" })
 
     const index = this.#files.pathOf(stage, "index.ts")
+    if (!isFile(index)) return refuse(`cannot import "${path}": ${folder("projects", stage)}/index.ts is missing`)
+
     const { fallbackScope } = this.#source
     if (fallbackScope === undefined || fallbackScope === stage.n) {
       return (await this.#facadeFor(index)) ?? { path: index }

@@ -24,12 +24,12 @@ export const zodImport = /^zod(\/v4)?$/
  * Resolves a submission's imports to Node's modules, and to the files that `import-policy.ts` has judged. The bundler
  * never resolves them by its own rules, which would follow a `package.json` of the student's, for example.
  * @param sourceRoot  the folder with the submission's `projects/`
- * @param stage  the project being tested. Unused files from earlier projects are omitted, since zod alone would add
- *   40 ms to every test
+ * @param trimmed  the projects whose unused files are omitted, even if they have side effects
  */
-export function sandboxedImports(sourceRoot: string, stage: Stage): Plugin {
+export function sandboxedImports(sourceRoot: string, trimmed: readonly Stage[]): Plugin {
   const files = new StudentFiles(sourceRoot)
-  const projectFolder = join(sourceRoot, folder("projects", stage), sep)
+  const mayBeOmitted = (path: string): boolean =>
+    trimmed.some((stage) => path.startsWith(join(sourceRoot, folder("projects", stage), sep)))
 
   return {
     name: "sandboxed imports",
@@ -41,17 +41,19 @@ export function sandboxedImports(sourceRoot: string, stage: Stage): Plugin {
 
         const found = files.has(importer) ? files.find(importer, path) : undefined
         if (found === undefined) return undefined
-        if (found.startsWith(projectFolder)) return { path: found }
+        if (!mayBeOmitted(found)) return { path: found }
 
         const outline = await files.outline(importer)
         const isImportedForEffects = outline?.bare.has(path) === true
         return { path: found, sideEffects: isImportedForEffects }
       })
 
-      // A dynamic `import()` of a Node module is turned into a static import.
-      builder.onLoad({ filter: /.*/, namespace: "imported" }, ({ path }) => ({
-        contents: `export * from "node:${path}"\nexport { default } from "node:${path}"`,
-      }))
+      // A dynamic `import()` or a `require()` of a Node module is turned into a static import.
+      for (const namespace of ["dynamic-import", "require-call"]) {
+        builder.onLoad({ filter: /.*/, namespace }, ({ path }) => ({
+          contents: `export * from "node:${path}"\nexport { default } from "node:${path}"`,
+        }))
+      }
     },
   }
 }
@@ -86,7 +88,10 @@ export function replaceModules(hasServer: boolean): Plugin {
 function resolveBuiltIn(args: OnResolveArgs): OnResolveResult {
   const name = nameOf(args.path)
   if (!allowedModules.has(name)) return refuse(args, "not available during grading")
-  return args.kind === "import-statement" ? { path: args.path, external: true } : { path: name, namespace: "imported" }
+
+  // Each kind has its own namespace, since esbuild cannot make a chunk of a module that is also required.
+  const isAtRunTime = args.kind === "dynamic-import" || args.kind === "require-call"
+  return isAtRunTime ? { path: name, namespace: args.kind } : { path: args.path, external: true }
 }
 
 export function refuse({ path }: OnResolveArgs, why: string): OnResolveResult {

@@ -83,6 +83,7 @@ test("both accept harmless modules, other spellings of a file's name, and tempor
 test.each<[code: string, named: string, ...helpers: string[]]>([
   ['import "node:v8"', "node:v8"],
   ['import "fast-check"', "zod"],
+  ['import "#05-log-replication"', "projects/05-log-replication/index.ts is missing"],
   ['await import(["node", "os"].join(":"))', computedImportAdvice],
   ["await import(`./lib/${process.pid}.ts`)", computedImportAdvice, "lib/a.ts"],
   ['import "../../shared.ts"', "../../shared.ts", "../../shared.ts"],
@@ -119,6 +120,23 @@ test("both read a file as the type that its import names", async () => {
     if (text !== ${JSON.stringify(helper)} || bytes.length !== text.length || list[0] !== 1) throw new Error()`
   const subject = projectWith(code, "a.ts")
   writeFiles(join(subject.sourceRoot, projectFolder), [["list.txt", "[1]"]])
+
+  expect(await runTest(subject)).toBe("passed")
+  expect(await runGrader(subject.sourceRoot)).toBe("passed")
+})
+
+test("both let a project require a module that it also imports with import()", async () => {
+  const subject = projectWith('import util from "./util.cjs"; util.inspect(await import("node:util"))')
+  writeFiles(join(subject.sourceRoot, projectFolder), [["util.cjs", 'exports.inspect = require("util").inspect']])
+
+  expect(await runTest(subject)).toBe("passed")
+  expect(await runGrader(subject.sourceRoot)).toBe("passed")
+})
+
+test("both run a shared helper whose exports are not used", async () => {
+  const subject = projectWith('import "../lib/all.ts"; if (!globalThis.hasRun) throw new Error("it has not run")')
+  const helpers = { "all.ts": 'export * from "./one.ts"', "one.ts": `globalThis.hasRun = true\n${helper}` }
+  writeFiles(join(subject.sourceRoot, "projects/lib"), Object.entries(helpers))
 
   expect(await runTest(subject)).toBe("passed")
   expect(await runGrader(subject.sourceRoot)).toBe("passed")
