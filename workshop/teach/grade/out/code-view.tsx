@@ -13,15 +13,26 @@ interface CodeProps {
   readonly folder: { readonly path: string; readonly address: string } | undefined
 }
 
+/** Several times a whole course's work. A submission may have millions of lines, which would exhaust our memory. */
+const maxLines = 20_000
+
 export function Code({ files, folder }: CodeProps) {
   if (!files) return <p>Its code cannot be shown, because its archive in submissions/ is missing or damaged.</p>
   if (files.size === 0) return <p>The student has not changed the skeleton.</p>
 
+  const shown = linesThatFit(files)
+
   return (
     <div class="code">
-      {[...files].map(([path, bytes]) => (
-        <File path={path} text={String(bytes)} isOpen={files.size === 1} />
+      {[...shown].map(([path, lines]) => (
+        <File path={path} lines={lines} isOpen={files.size === 1} />
       ))}
+      {shown.size < files.size && (
+        <p class="question">
+          The code is too long for this page, which leaves out {count(files.size - shown.size, "file")}. Its archive in
+          submissions/ has all of it.
+        </p>
+      )}
       {folder && (
         <p class="soft">
           These files are also in <a href={folder.address}>{folder.path}/</a>
@@ -31,9 +42,29 @@ export function Code({ files, folder }: CodeProps) {
   )
 }
 
-function File({ path, text, isOpen }: { readonly path: string; readonly text: string; readonly isOpen: boolean }) {
-  const lines = withUnixLines(text).trimEnd().split("\n")
+/** The lines of the first files, as far as they fit on the page. */
+function linesThatFit(files: ProjectFiles): ReadonlyMap<string, readonly string[]> {
+  const shown = new Map<string, readonly string[]>()
+  let total = 0
 
+  for (const [path, bytes] of files) {
+    const lines = withUnixLines(String(bytes)).trimEnd().split("\n")
+    total += lines.length
+    if (total > maxLines) break
+
+    shown.set(path, lines)
+  }
+
+  return shown
+}
+
+interface FileProps {
+  readonly path: string
+  readonly lines: readonly string[]
+  readonly isOpen: boolean
+}
+
+function File({ path, lines, isOpen }: FileProps) {
   return (
     <details open={isOpen}>
       <summary>

@@ -89,10 +89,14 @@ function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines
   if (isNotStarted(best.verdict)) return [`- ${heading}. Not started.`]
 
   const notes = [heading, best.lateness.penaltyPercent > 0 && "late", formatCap(best.verdict)].filter(Boolean)
-  const lines = linesOf(describeFirst(visibleTests(settings, score)), screen.columns)
-  const lastLine = clip(lines.slice(adviceLines - 1).join(" "), screen.columns)
-  const shown = [...lines.slice(0, adviceLines - 1), lastLine].filter(Boolean)
-  return [`- ${clip(`${notes.join(", ")}.`, screen.columns)}`, ...shown.map((line) => `  ${line}`)]
+  const advice = describeFirst(visibleTests(settings, score), (text) => fitInto(adviceLines, text))
+  return [`- ${clip(`${notes.join(", ")}.`, screen.columns)}`, ...advice.map((line) => `  ${line}`)]
+}
+
+function fitInto(maxLines: number, text: string): readonly string[] {
+  const lines = linesOf(text, screen.columns)
+  const lastLine = clip(lines.slice(maxLines - 1).join(" "), screen.columns)
+  return [...lines.slice(0, maxLines - 1), lastLine].filter(Boolean)
 }
 
 /** Formats the feedback on one of the projects in a student's row. */

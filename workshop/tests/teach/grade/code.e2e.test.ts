@@ -83,6 +83,16 @@ describe("a student's folder", () => {
     expect(course.read("out/history/ada.html")).not.toContain("<script")
   })
 
+  test("has a file that is too long for the page, and the page says that it leaves it out", async () => {
+    const course = new CourseFolder()
+    const long = `${"\n".repeat(200_000)}// the end`
+    await course.collect(makeFolder({ [`ada/${log}/index.ts`]: workPassing(7), [`ada/${log}/long.ts`]: long }))
+
+    expect(codeOf(course)).toContain(`${log}/long.ts`)
+    expect(course.read("out/history/ada.html")).toMatch(/passes 7.*leaves out 1 file/s)
+    expect(course.read("out/history/ada.html").length).toBeLessThan(long.length)
+  })
+
   test("has no code if the archive is gone, and the page says so", async () => {
     const course = new CourseFolder()
     await course.collect(makeFolder({ "ada/index.ts": workPassing(7) }))

@@ -1,5 +1,6 @@
 /** Tests what `grade` selects for a student's feedback, on made-up test results. `screens.test.ts` has its wording. */
 import { join } from "node:path"
+import MarkdownIt from "markdown-it"
 import { expect, test } from "vitest"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
 import { listUpload } from "../../../teach/grade/collect/upload.ts"
@@ -115,6 +116,16 @@ test("feedback has none of the instructor's paths", () => {
 
   expect(feedback).toMatch(/ENOENT[^]*open projects\/a.ts/)
   expect(feedback).not.toContain(root)
+})
+
+test("a submission's message becomes neither HTML nor a link, wherever a line ends", () => {
+  const markdown = new MarkdownIt({ html: true })
+
+  for (let length = 40; length < 80; length++) {
+    const summary = `${"a".repeat(length)}<img/src=x><b>[a](https://example.com)`
+    const feedback = feedbackOn(resultOf(4, { id: "4a.1", rule: 1, failure: { kind: "load", summary } }))
+    expect(markdown.render(feedback)).not.toMatch(/<(img|b>|a )/)
+  }
 })
 
 test("files that do not load are not blamed on a rule", () => {
