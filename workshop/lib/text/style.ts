@@ -48,7 +48,7 @@ function visibleLength(text: string): number {
 
 /** Truncates text to one line of at most `width` characters. */
 export function clip(text: string, width: number): string {
-  const line = text.replace(/\s*\n\s*/g, " ")
+  const line = text.replace(/\s+/g, (space) => (space.includes("\n") ? " " : space))
   return line.length > width ? line.slice(0, Math.max(0, width - 1)) + "…" : line
 }
 

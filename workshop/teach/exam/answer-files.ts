@@ -71,7 +71,7 @@ function filesAt(path: string): readonly string[] {
   const names = readdirSync(path).filter((name) => !hiddenOrSystemFile.test(name))
   const other = names.find((name) => !/\.(txt|md|[ct]sv)$/i.test(name))
   if (other === undefined && names.length > 0) return names.toSorted().map((name) => join(path, name))
-  throw new UsageError(`${path}: expected only .txt and .csv files with answers, but found ${other ?? "none"}`)
+  throw new UsageError(`${path}: expected only .txt and .csv files with answers, but found ${oneLine(other ?? "none")}`)
 }
 
 /**

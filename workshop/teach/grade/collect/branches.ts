@@ -46,7 +46,8 @@ export function findInBranches(origin: Origin, scratch: string, isStudent: IsStu
     return [{ ...found, folder: join(scratch, commit), incomplete: `git cannot read commit ${commit}` }]
   })
 
-  const skipped = branches.map(({ name }) => name).filter((name) => !work.some((found) => found.name === name))
+  const others = branches.filter(({ name }) => !work.some((found) => found.name === name))
+  const skipped = others.map(({ name }) => oneLine(name))
   const warnings = [...describeWorkOnMain(mirror, work), ...describeAuthors(mirror, work)]
   return { work, skipped, warnings, fetched: [origin.address], released: releasedOnMain(mirror) }
 }
@@ -94,7 +95,7 @@ function describeAuthors(mirror: string, branches: readonly Branch[]): readonly 
  */
 function authorsOfWork(mirror: string, commit: string): readonly string[] {
   const ownCommits = ["--no-merges", "--ignore-missing", commit, "--not", ...courseBranches.map(remoteRef)]
-  const log = git(mirror, ["log", "--format=%an", ...ownCommits, "--", "projects"])
+  const log = tryGit(mirror, ["log", "--format=%an", ...ownCommits, "--", "projects"]) ?? ""
   return [...new Set(log.split("\n"))].filter((author) => author !== "")
 }
 

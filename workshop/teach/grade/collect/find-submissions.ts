@@ -4,6 +4,7 @@
 import { isUtf8 } from "node:buffer"
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, utimesSync, statSync, symlinkSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
+import { isFile } from "#host/files"
 import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 import { folder as folderOf, stages } from "../../../course/stages.ts"
 import { hasCode, writeFiles } from "../../../lib/files.ts"
@@ -18,7 +19,7 @@ import { originOf } from "./git-origin.ts"
 import { formatAuthors, type FoundWork, type IsStudent, type Source } from "./source.ts"
 import { recognize } from "./recognize.ts"
 import { badPathCodes, isArchive, openArchive, startsLikeArchive, listFolder } from "./unpack.ts"
-import { listUpload, maxKeptBytes } from "./upload.ts"
+import { listUpload, machineFaults, maxKeptBytes } from "./upload.ts"
 
 interface FindOptions {
   /** A file or a branch that has a student's name is their upload, whatever is in it. */
@@ -108,12 +109,24 @@ function unpacked(file: string): ClassFolder {
 const entriesIn = (folder: string): ReturnType<typeof listFolder> =>
   listFolder(Buffer.from(resolve(folder))).filter(([name]) => !name.startsWith(".") && name !== "__MACOSX")
 
+/**
+ * The only entry in a folder, which may be a download or a folder with the whole class. An entry that is a student's is
+ * never taken for that, since they could put a classmate's name on their work, or metadata with an earlier time.
+ */
+function loneEntryIn(folder: string, isStudent: IsStudent): string | undefined {
+  const [name, ...others] = entriesIn(folder).map(([each]) => each)
+  if (name === undefined || others.length > 0) return undefined
+
+  const path = join(folder, name)
+  const { student, id } = parseName(name, { isFolder: !isFile(path) })
+  return id !== null || isStudent(student) ? undefined : path
+}
+
 /** An archive of the folder `week-3` has that folder at its top, which must not be taken for a student. */
 function withoutWrapper(folder: string, isStudent: IsStudent): string {
-  const [name, ...others] = entriesIn(folder).map(([each]) => each)
-  if (name === undefined || others.length > 0 || isStudent(name) || parseName(name).id !== null) return folder
+  const inner = loneEntryIn(folder, isStudent)
+  if (inner === undefined) return folder
 
-  const inner = join(folder, name)
   const isWork = isRepository(inner) || existsSync(join(inner, "index.ts"))
   return statSync(inner).isDirectory() && !isWork && entriesIn(inner).length > 1 ? inner : folder
 }
@@ -129,13 +142,10 @@ function findInFolder({ folder: path, leftOut }: ClassFolder, source: string, is
 
   const entries = entriesIn(path)
 
-  // Look for a platform's download or export only if the folder has a single entry. Among several entries, a metadata
-  // file inside one of them was submitted by a student, and cannot be trusted.
-  const loneEntry = entries.length === 1 ? entries.map(([name]) => join(path, name)) : []
-  const download = loneEntry.find(isDownload)
-  if (download !== undefined) return findInFolder(unpacked(download), source, isStudent)
+  const inner = loneEntryIn(path, isStudent)
+  if (inner !== undefined && isDownload(inner)) return findInFolder(unpacked(inner), source, isStudent)
 
-  const exportFolder = [path, ...loneEntry].find((folder) => existsSync(join(folder, exportMetadata)))
+  const exportFolder = [path, inner ?? path].find((folder) => existsSync(join(folder, exportMetadata)))
   if (exportFolder === undefined) return groupByStudent(entries, isStudent, leftOut)
 
   const exported = findInExport(exportFolder)
@@ -242,8 +252,12 @@ const officeDocument = /\.(xlsx|docx|pptx|od[stp]|numbers|pages)$/i
 function hasWork(file: string): boolean {
   if (officeDocument.test(file) || statSync(file).size > maxKeptBytes) return false
 
-  const bytes = readFileSync(file)
-  return startsLikeArchive(bytes) || recognize(file, String(bytes)) !== undefined
+  try {
+    const bytes = readFileSync(file)
+    return startsLikeArchive(bytes) || recognize(file, String(bytes)) !== undefined
+  } catch {
+    return true // it is then read as a submission, which reports what is wrong with it
+  }
 }
 
 /** Brings a student's items together in a temporary folder, since the instructor's folders must not change. */
@@ -263,18 +277,27 @@ function placeOf(items: readonly Item[]): Pick<FoundWork, "folder" | "incomplete
     }
     return { folder }
   } catch (error) {
-    if (!hasCode(error, badPathCodes)) throw error
-    return { folder, incomplete: "a file has a name that the grading machine does not allow" }
+    if (hasCode(error, machineFaults)) throw error
+
+    const isBadPath = hasCode(error, badPathCodes)
+    return {
+      folder,
+      incomplete: `a file ${isBadPath ? "has a name that the grading machine does not allow" : "cannot be read"}`,
+    }
   }
 }
 
 /** Unlike `cpSync`, this copes with special files and with names in any encoding. */
 function copyFolder(from: string, to: string): void {
-  for (const { path, time, read } of listUpload(from).files) {
+  const { files, unreadable } = listUpload(from)
+
+  for (const { path, time, read } of files) {
     if (read === null) continue
     writeFiles(to, [[path, read()]])
     utimesSync(join(to, path), new Date(time), new Date(time))
   }
+
+  if (unreadable.length > 0) throw new Error("the copy lacks a file")
 }
 
 /** Canvas says in a file's name that it was late, but not how late. */

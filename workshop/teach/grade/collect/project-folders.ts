@@ -63,6 +63,20 @@ export function mapProjectFolders(
   return mappings
 }
 
+/**
+ * Returns a function that applies the first of the mappings that fits a path. It returns `undefined` if the file is
+ * ignored. An upload can have as many mappings as files, so the function does not try them one by one.
+ */
+export function createPathMapper(mappings: readonly PathMapping[]): (path: string) => string | undefined {
+  const positions = new Map(mappings.map(({ from }, i) => [from, i] as const).toReversed())
+
+  return (path) => {
+    const fitting = enclosingFolders(path).flatMap((folder) => positions.get(folder) ?? [])
+    const first = mappings[Math.min(...fitting)]
+    return first && first.to !== null ? first.to + path.slice(first.from.length) : undefined
+  }
+}
+
 /** The parents of a project's copies that are equally likely to be the student's work, beginning with the default. */
 export function copiesOf(all: readonly SubmittedFile[], { name }: Stage): readonly string[] {
   const copies = findCopies(all.filter(({ path }) => path.includes(name))).get(name)

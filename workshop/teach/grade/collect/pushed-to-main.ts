@@ -48,8 +48,13 @@ export function describeWorkOnMain(clone: string, branches: readonly Branch[]): 
   return [...warnings.slice(0, maxWarnings), `${warnings.length - maxWarnings} more files of work were pushed to main`]
 }
 
-const hashesIn = (clone: string, commit: string): ReadonlySet<string> =>
-  new Set([...treeOf(clone, commit).values()].map(({ hash }) => hash))
+function hashesIn(clone: string, commit: string): ReadonlySet<string> {
+  try {
+    return new Set([...treeOf(clone, commit).values()].map(({ hash }) => hash))
+  } catch {
+    return new Set() // a branch that git cannot list must not stop the collection of the others
+  }
+}
 
 /**
  * Finds students' work in the history of `commits`. It returns the path and hash of each version of a file that

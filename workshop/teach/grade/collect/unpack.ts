@@ -65,8 +65,14 @@ export function openArchive(
   if (signatures.zip.test(startOf(bytes))) return listZip(bytes, unpacked).filter(({ path }) => wanted(path))
 
   const tar = signatures.gzip.test(startOf(bytes)) ? gunzip(bytes, unpacked) : bytes
-  if (!signatures.tar.test(startOf(tar))) throw new Error("it is neither a zip file nor a tar file")
+  if (!isPlainTar(tar)) throw new Error("it is neither a zip file nor a tar file")
   return listTar(tar, wanted, unpacked)
+}
+
+/** The library would decompress a file that begins like a compressed one, and our limit would not apply. */
+function isPlainTar(bytes: Buffer): boolean {
+  const formats = Object.values(signatures).filter((signature) => signature.test(startOf(bytes)))
+  return formats.length === 1 && formats[0] === signatures.tar
 }
 
 export const tooLarge = "it is too large"
@@ -81,6 +87,9 @@ function unlessDamaged<T>(read: () => T): T {
   }
 }
 
+/** zlib does not say how much it had decompressed when it found damage. This allows only a few such files. */
+const bytesPerDamagedFile = maxBytes / 4
+
 function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
   try {
     const plain = gunzipSync(bytes, { maxOutputLength: maxBytes })
@@ -88,6 +97,8 @@ function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
     return plain
   } catch (error) {
     if (hasCode(error, ["ERR_BUFFER_TOO_LARGE"])) addToTotal(unpacked, 0, Infinity)
+
+    unpacked.bytes += bytesPerDamagedFile
     throw new Error(damaged, { cause: error })
   }
 }

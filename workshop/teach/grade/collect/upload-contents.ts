@@ -54,6 +54,7 @@ export function openUpload(upload: Upload): UploadContents {
   const files: InspectedFile[] = []
   const unreadable: Unreadable[] = [...upload.unreadable]
   const total = { entries: 0, bytes: 0 }
+  let filesLeft = maxFiles
 
   /** @param archives  the paths of the archives that the file is in, each relative to the one before */
   function inspect(file: SubmittedFile, archives: readonly string[]): void {
@@ -83,8 +84,13 @@ export function openUpload(upload: Upload): UploadContents {
   }
 
   function inspectAll(all: readonly SubmittedFile[], archives: readonly string[]): void {
-    if (all.length > maxFiles) unreadable.push({ reason: "there are too many files to read them all", evidence: "" })
-    for (const file of withoutWorkshop(all.slice(0, maxFiles))) inspect(file, archives)
+    const taken = all.slice(0, filesLeft)
+    filesLeft -= taken.length
+
+    if (taken.length < all.length) {
+      unreadable.push({ reason: "there are too many files to read them all", evidence: "" })
+    }
+    for (const file of withoutWorkshop(taken)) inspect(file, archives)
   }
 
   inspectAll(upload.files, [])

@@ -2,7 +2,7 @@
  * An upload is whatever one student has handed in, as it came: a folder or a file. This module lists it and makes the
  * copy that a course keeps. It opens no archive, so that the copy cannot depend on what we understand.
  */
-import { lstatSync, readFileSync, statSync } from "node:fs"
+import { accessSync, constants, lstatSync, readFileSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { isStudentTest } from "../../../course/project-files.ts"
 import { filesIn, hasCode, hashFiles } from "../../../lib/files.ts"
@@ -35,7 +35,7 @@ export const maxFiles = 50_000
 export const maxKeptBytes = 50 * 2 ** 20
 
 /** These error codes say nothing about the upload, so they stop the collection. */
-export const machineFaults = ["EACCES", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ESTALE"]
+export const machineFaults = ["EDQUOT", "EIO", "EMFILE", "ENFILE", "ENOMEM", "ENOSPC", "ESTALE"]
 
 /** The folders that a kit or a clone of the workshop has beside `projects/`. */
 export const workshopFolders = ["docs", "sealed", "solutions", "tests", "workshop"]
@@ -60,6 +60,9 @@ export function listUpload(place: string): Upload {
         for (const [child, entry] of listFolder(pathOnDisk)) visit(posix.join(path, child), entry)
         return
       }
+
+      // On a shared machine, it is the student who sets a file's permissions.
+      if (stat.isFile()) accessSync(pathOnDisk, constants.R_OK)
 
       const read = stat.isFile() ? () => readFileSync(pathOnDisk) : null
       files.push({ path, size: stat.size, time: stat.mtimeMs, read })

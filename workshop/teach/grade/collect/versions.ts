@@ -7,6 +7,7 @@ import { isGiven } from "../../../course/project-files.ts"
 import { countStubs } from "../../../course/skeletons.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles } from "../../../lib/files.ts"
+import { memoize } from "../../../lib/memoize.ts"
 import { formatSome, oneLine } from "../../../lib/text/style.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
@@ -84,7 +85,7 @@ export function versionsOf(
 function planPlacement(stage: Stage, misplaced: readonly MisplacedFile[], copies: readonly ProjectFiles[]): Placement {
   // A file whose place is empty, and that has no rival for it, can only belong there.
   const isEmpty = (place: string): boolean => copies.every((files) => !files.has(place))
-  const isOnlyFor = (place: string): boolean => misplaced.filter((file) => file.place === place).length === 1
+  const isOnlyFor = memoize((place: string) => misplaced.filter((file) => file.place === place).length === 1)
   const moved = misplaced.filter(({ place }) => isEmpty(place) && isOnlyFor(place))
 
   // A single rival is tried, so that a backup such as `old.ts` raises no question unless it is better.

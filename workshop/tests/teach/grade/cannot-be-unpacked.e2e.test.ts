@@ -1,14 +1,23 @@
 /** Tests that an upload which cannot be unpacked is reported under its student's name, and holds up nobody else. */
 import { join } from "node:path"
+import { gzipSync } from "node:zlib"
 import AdmZip from "adm-zip"
 import { Header, Pax } from "tar"
 import { expect, test } from "vitest"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { formatAuthors } from "../../../teach/grade/collect/source.ts"
+import { openArchive, tooLarge } from "../../../teach/grade/collect/unpack.ts"
+import { maxFiles } from "../../../teach/grade/collect/upload.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { runInProcess } from "../../helpers/run-here.ts"
 import { collectFrom, correctLog, logFile, zip } from "./uploads.ts"
+
+function emptyTarEntry(path: string): Buffer {
+  const header = new Header({ path, type: "File", mode: 0o644, size: 0 })
+  header.encode()
+  return header.block ?? Buffer.alloc(0)
+}
 
 test.each([
   ["too deep", "a/".repeat(101) + "x"],
@@ -38,9 +47,7 @@ test.each([
 
 test("an archive with a name of 70,000 characters is only its own student's problem", async () => {
   const path = `projects/lib/${"a".repeat(70_000)}`
-  const header = new Header({ path: "short", type: "File", mode: 0o644, size: 0 })
-  header.encode()
-  const blocks = [new Pax({ path }).encode(), header.block ?? Buffer.alloc(0), Buffer.alloc(1024)]
+  const blocks = [new Pax({ path }).encode(), emptyTarEntry("short"), Buffer.alloc(1024)]
   const source = makeFolder({ "ada.zip": zip({ [logFile]: correctLog() }), "eve.tar": Buffer.concat(blocks) })
 
   const course = new CourseFolder()
@@ -48,4 +55,23 @@ test("an archive with a name of 70,000 characters is only its own student's prob
 
   expect(out).toMatch(/eve.*a path in it is too long/s)
   expect(course.read("out/history/ada.html")).toContain("lastIndex")
+})
+
+test("a file that looks like a tar file and like a gzip file at once is not decompressed without a limit", () => {
+  const both = Buffer.from("\x1f\x8b".padEnd(257, "\0") + "ustar".padEnd(1024, "\0"), "latin1")
+  expect(collectFrom(makeFolder({ "work.tgz": gzipSync(both) })).unreadable).toContain("neither a zip file nor a tar")
+})
+
+test("only a few damaged gzip files in an upload are decompressed, since each can take seconds", () => {
+  const cutOff = gzipSync("work").subarray(0, -1)
+  const unpacked = { entries: 0, bytes: 0 }
+  const open = () => openArchive(cutOff, () => true, unpacked)
+
+  for (let i = 0; i < 5; i++) expect(open).toThrow("damaged")
+  expect(open).toThrow(tooLarge)
+})
+
+test("the limit on the number of files holds for all archives of an upload together", () => {
+  const half = Buffer.concat([...Array<Buffer>(maxFiles / 2).fill(emptyTarEntry("a.txt")), Buffer.alloc(1024)])
+  expect(collectFrom(makeFolder({ "a.tar": half, "b.tar": half })).unreadable).toContain("too many files")
 })

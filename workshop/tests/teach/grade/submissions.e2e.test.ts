@@ -9,6 +9,7 @@ import { formatAuthors } from "../../../teach/grade/collect/source.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import { openArchive, tooLarge } from "../../../teach/grade/collect/unpack.ts"
 import { parseStages } from "../../../course/stages.ts"
+import { writeFiles } from "../../../lib/files.ts"
 import { root } from "../../../lib/root.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { git as runGit } from "../../../lib/git.ts"
@@ -247,6 +248,17 @@ test("a student cannot submit a platform export containing other students' work"
   expect(findProjects(folder).projects.map(([name]) => name)).toEqual(["ben", "eve"])
 })
 
+test("nor can a student who is the only one in a download, or in a folder", () => {
+  const metadata = "submission_1:\n  :submitters:\n  - :name: ben\n"
+  const exportIn = (top: string) => ({ [`${top}/submission_metadata.yml`]: metadata, [`${top}/submission_1/a.ts`]: "" })
+  const authorsIn = (path: string) =>
+    findSubmissions(path, { isStudent: (name) => name === "eve" }).work.map(formatAuthors)
+
+  expect(authorsIn(saveArchive(zip(exportIn("Eve_2_assignsubmission_file"))))).toEqual([expect.stringMatching(/^Eve/)])
+  expect(authorsIn(makeFolder(exportIn("eve")))).toEqual(["eve"])
+  expect(authorsIn(makeFolder(exportIn("week_3_2027_export")))).toEqual(["ben"])
+})
+
 test("an instructor's own folder: links and Unix archives; other files are reported, with control characters escaped", () => {
   const ada = makeFolder({ [index]: "new", "old/projects/04-the-log/index.ts": "old" })
   const all = makeFolder({ "notes.txt": "", "\u001b[2Jeve/report.pdf": "", "broken.zip": "no archive" })
@@ -324,6 +336,14 @@ test("the commit is reported, even in a worktree; a .git that is invalid or some
   const linked = makeFolder({ "projects/README.md": "" })
   symlinkSync(join(folder, ".git"), join(linked, ".git"))
   expect(readProject4(linked).commit).toBeNull()
+
+  // What precedes a project's name is taken for the repository's folder.
+  const withLinkedPrefix = makeFolder({ "my-04-the-log/index.ts": "" })
+  symlinkSync(folder, join(withLinkedPrefix, "my-"))
+  expect(readProject4(withLinkedPrefix).commit).toBeNull()
+
+  writeFiles(folder, [["eve/..04-the-log/index.ts", ""]])
+  expect(readProject4(join(folder, "eve")).commit).toBeNull()
 })
 
 test("the students that Canvas marks as late are in doubt", () => {
