@@ -207,7 +207,7 @@ export class Imports {
 
     const isImporterReference = projectFileAt(importer, root, "solutions") !== undefined
     if (isImporterReference) {
-      if (!solution) return { path: join(this.#source.sourceRoot, relative(root, target)) } // a provided file
+      if (!solution) return this.#resolveProvided(relative(root, target))
       if (this.#source.fallbackScope === undefined || this.#source.referenceProjects.includes(solution.stage.n)) {
         return resolveToReference(solution)
       }
@@ -229,6 +229,12 @@ export class Imports {
 
     const isSpelledAsOnDisk = possibleFilesFor(target).includes(found)
     return isSpelledAsOnDisk ? undefined : { path: found }
+  }
+
+  /** The reference solution uses the student's copy of a provided file. */
+  #resolveProvided(file: string): OnResolveResult {
+    const path = join(this.#source.sourceRoot, file)
+    return isFile(path) ? { path } : refuse(`${file.replaceAll(sep, "/")} is missing`)
   }
 
   /** The facade for a student's file, or `undefined` if nothing in it is replaced. */

@@ -103,10 +103,11 @@ function throwSafeErrors(error: unknown): never {
 
 /**
  * While esbuild lists folders for a computed path, it parses each `package.json` that it passes, and its complaints
- * quote them. So a message of its own is shown only if it points into a module that we have handed over.
+ * quote them. So a message of its own is shown only if it points into a module that we have handed over. Only the end
+ * of the path shows that, since a student can put the mark into a folder's name.
  */
 const isAboutOurModules = ({ pluginName, location }: esbuild.Message): boolean =>
-  pluginName !== "" || location?.file.includes(mark) === true
+  pluginName !== "" || location?.file.endsWith(mark) === true
 
 function toShownError(error: esbuild.Message): esbuild.Message {
   const { id, pluginName, text, location } = error

@@ -7,6 +7,7 @@ import { dirname, join } from "node:path"
 import { build, type Plugin } from "esbuild"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { logStage } from "../../../course/stages.ts"
+import { writeFiles } from "../../../lib/files.ts"
 import { bundleProject, toLoadFailure } from "../../../test-runner/bundle/bundle.ts"
 import { codeSourceFor, subjectFromFiles } from "../../../test-runner/compile/code-source.ts"
 import { bundleDefaults } from "../../../test-runner/compile/compile.ts"
@@ -73,6 +74,14 @@ describe("without bubblewrap, a build that loads only what our plugins have reso
     const refused = buildWithOnlyResolvedImports(build, options)
     expect(await textOf(refused)).not.toContain(marker)
     expect(await refused.catch(toLoadFailure)).toMatchObject({ summary: `eve/${name}:1: ${computedImportAdvice}` })
+  })
+
+  test.skipIf(process.platform === "win32")("is not fooled by a folder that is named like our mark", async () => {
+    const options = optionsFor("helper", "await import(`./a?resolved/${process.pid}.js`)")
+    writeFiles(options.absWorkingDir ?? "", [["eve/a?resolved/package.json", marker]])
+    expect(await textOf(build(options)), "the attack works without the defence").toContain(marker)
+
+    expect(await textOf(buildWithOnlyResolvedImports(build, options))).not.toContain(marker)
   })
 
   test("does not let esbuild resolve an import that the plugins have passed over", async () => {
