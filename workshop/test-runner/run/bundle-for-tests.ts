@@ -56,7 +56,7 @@ export async function bundleForTests(
   const usesFallbacksForOptionalParts = source.fallbackScope === stage.n
   if (!usesFallbacksForOptionalParts) return { ...usualBuild, byTest }
 
-  const finished = await finishedParts(stage, source)
+  const { finished, open } = await partsByProgress(stage, source)
   const unfinished = fallbacks.filter(({ project }) => project === stage.n)
   const parts = await optionalPartsOf(stage)
   const bundle = createPartsBundler(stage, source, outputFolder, options)
@@ -72,7 +72,8 @@ export async function bundleForTests(
     if (untouched.length > 0) {
       byTest[id] = notWritten(stage, untouched, rules)
     } else if (unfinishedTested.length > 0 || filesFromReference.length > 0) {
-      const noFallbackIn = [...new Set(unfinishedTested.map(({ file }) => file))]
+      // This does not go by `fallbacks`, since the mixed build can use a file that the first one has not needed.
+      const noFallbackIn = tested.map(({ file }) => file).filter((file) => open.includes(file))
       const build = await bundle(noFallbackIn, filesFromReference)
 
       // The spec makes chapters independent of each other, so the mixed build always fits. Without chapters, a
@@ -97,7 +98,7 @@ async function bundleExercise(
   options: TestBundleOptions,
 ): Promise<Build | Failure> {
   const { stage, group, isRequired } = exercise
-  const parts = source.fallbackScope === stage.n ? await finishedParts(stage, source) : []
+  const parts = source.fallbackScope === stage.n ? (await partsByProgress(stage, source)).finished : []
 
   const bundle = createPartsBundler(stage, source, join(outputFolder, group), {
     ...options,
@@ -134,15 +135,20 @@ function createPartsBundler(stage: Stage, source: CodeSource, outputFolder: stri
   }
 }
 
-/** The files with an optional export that is finished, and that the reference solution could replace. */
-async function finishedParts(stage: Stage, source: CodeSource): Promise<readonly string[]> {
-  if (isInAnotherLanguage(stage, source.sourceRoot)) return []
+/**
+ * The files with an optional export that the reference solution could replace: those in which one is finished, and
+ * those in which one is not.
+ */
+async function partsByProgress(
+  stage: Stage,
+  source: CodeSource,
+): Promise<Readonly<Record<"finished" | "open", readonly string[]>>> {
   const studentExports = await new StudentFiles(source.sourceRoot, source.edits).studentExports(stage)
-  const replaceable = studentExports.filter(
-    (studentExport) =>
-      studentExport.isOptional && studentExport.state === "finished" && mayFallBack(source, stage, studentExport),
-  )
-  return replaceable.map(({ file }) => file)
+  const replaceable = studentExports.filter((each) => each.isOptional && mayFallBack(source, stage, each))
+
+  const finished = replaceable.filter(({ state }) => state === "finished").map(({ file }) => file)
+  const open = replaceable.filter(({ state }) => state !== "finished").map(({ file }) => file)
+  return { finished: isInAnotherLanguage(stage, source.sourceRoot) ? [] : finished, open }
 }
 
 /**

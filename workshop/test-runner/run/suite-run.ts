@@ -6,7 +6,7 @@ import { canMeasureTime } from "#host/processes"
 import { categoryOf, groupOf, isOptional } from "../../course/required.ts"
 import { specOf } from "../../course/spec.ts"
 import { memoize } from "../../lib/memoize.ts"
-import type { TestInfo, Failure, FailureKind, TimeLimits, RunSettings } from "../suite/protocol.ts"
+import type { TestInfo, Failure, FailureKind, MixedBuild, TimeLimits, RunSettings } from "../suite/protocol.ts"
 import { inBatches, inQueues, isQuick, shuffled } from "./batches.ts"
 import type { StudentFunction } from "../coverage/instrumented-project.ts"
 import type { Sandbox } from "../sandbox/sandbox.ts"
@@ -106,7 +106,8 @@ export class SuiteRun {
     waitingMs: 0,
   }))
   readonly #settings: RunSettings
-  #loadFailure: Failure | undefined
+  /** Why a build cannot be loaded, by its module. */
+  readonly #loadFailures = new Map<string, Failure>()
   #isOver = false
   /** Whether time limits are enforced from here, as in grading: see `RunningSuite.takeOverTimekeeping`. */
   #keepsTime = false
@@ -124,8 +125,8 @@ export class SuiteRun {
     this.#tests = tests
     this.#settings = settings
     this.#options = options
-    this.#loadFailure = loadFailure
     this.#processes = processes
+    if (loadFailure) this.#loadFailures.set(settings.module, loadFailure)
 
     const skippable = options.skipsLaterSteps ? skippableAmong(tests, settings) : []
     this.#results = new RunResults(skippable, (test, milliseconds) => {
@@ -162,16 +163,26 @@ export class SuiteRun {
   /** Runs tests one after another. A test is tried until it has a result, each further time in a new process. */
   async #runQueue(tests: readonly TestInfo[]): Promise<void> {
     let process: RunningSuite | undefined
+    let build: MixedBuild = this.#settings
+
     for (const test of tests) {
       await this.#results.waitForTurn(test)
       if (!this.#isOver && this.#isWasteOfTime(test)) this.#record({ ...test, failure: notRun }, 0)
 
+      const needed = this.#buildToLoad(test) ?? build
+      if (process && needed.module !== build.module) {
+        this.#close(process)
+        process = undefined
+      }
+      build = needed
+
       const start = performance.now()
       while (!this.#isOver && !this.#results.get(test.id)) {
-        if (!this.#loadFailure) process ??= await this.#load(test)
+        if (!this.#loadFailures.has(build.module)) process ??= await this.#load(test, build)
 
-        if (this.#loadFailure) {
-          this.#record({ ...test, failure: this.#loadFailure }, 0)
+        const loadFailure = this.#loadFailures.get(build.module)
+        if (loadFailure) {
+          this.#record({ ...test, failure: loadFailure }, 0)
         } else if (process) {
           const canGoOn = await this.#runTest(process, test)
           if (canGoOn) continue
@@ -184,6 +195,18 @@ export class SuiteRun {
       this.#options.onEnd?.(test)
     }
     if (process) this.#close(process)
+  }
+
+  /**
+   * The build that a test's process must have been started with, or `undefined` if any will do. A process can switch
+   * between builds, but in a sandbox it must not: a submission could keep the reference solution's functions from one
+   * build, and pass them off as its own in the next.
+   */
+  #buildToLoad({ id }: TestInfo): MixedBuild | undefined {
+    if (!this.#options.sandbox) return undefined
+
+    const build = this.#settings.byTest[id] ?? this.#settings
+    return "module" in build ? build : undefined // otherwise, the test fails without running any of the project
   }
 
   #countWaste(test: TestInfo, milliseconds: number): void {
@@ -227,7 +250,7 @@ export class SuiteRun {
    * Starts a process and loads the project. If a fresh process dies while loading, blames the project and returns
    * `undefined`.
    */
-  async #load(test: TestInfo): Promise<RunningSuite | undefined> {
+  async #load(test: TestInfo, build: MixedBuild): Promise<RunningSuite | undefined> {
     const process = await this.#processes.open()
     this.#openProcesses.add(process)
     if (this.#keepsTime) process.takeOverTimekeeping?.((milliseconds) => this.#addUsedTime(milliseconds))
@@ -235,20 +258,21 @@ export class SuiteRun {
     const isFirst = process.isFresh
     const timeLimits = this.#timeLimitsFor(test)
 
+    // A required test may be tried again on the default build, whose fallbacks are no help with it.
+    const { module, server } = build.mayBeIncompatible === true ? this.#settings : build
+
     try {
-      await process.load({ ...this.#settings, timeLimits }, this.#options.onInspector)
+      await process.load({ ...this.#settings, module, server, timeLimits }, this.#options.onInspector)
       return process
     } catch (error) {
       if (this.#isOver && error instanceof ProcessDied) return process
 
       this.#close(process)
       if (!(error instanceof ProcessDied)) throw error
-      if (!isFirst) return await this.#load(test) // an earlier project in this process may be at fault
-      this.#loadFailure = {
-        ...error.failure,
-        kind: "load",
-        summary: `while loading your files: ${error.failure.summary}`,
-      }
+      if (!isFirst) return await this.#load(test, build) // an earlier project in this process may be at fault
+
+      const summary = `while loading your files: ${error.failure.summary}`
+      this.#loadFailures.set(build.module, { ...error.failure, kind: "load", summary })
       return undefined
     }
   }

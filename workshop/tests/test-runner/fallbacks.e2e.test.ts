@@ -254,6 +254,40 @@ describe("code that a student has begun is not replaced", () => {
   })
 })
 
+describe("a submission cannot pass off a fallback as its own work", () => {
+  async function gradeProject11(files: Texts, ...ids: readonly string[]) {
+    const submission = new Map(Object.entries(files).map(([path, text]) => [path, Buffer.from(text)]))
+    return kindsOf(await grader.grade(stageOf("11"), submission, onlyTests(...ids)))
+  }
+
+  const inProject = (file: string): string => `${folder("projects", stageOf("11"))}/${file}`
+
+  test("by keeping it from one build for the next", async () => {
+    const files = {
+      ...edited(skeleton(11), "reads.ts", [/^/, "// begun\n"]),
+      [inProject("index.ts")]: `import * as reads from "./reads.ts"
+        export const { leaseFor } = (globalThis.kept ??= reads)`,
+    }
+
+    expect(await gradeProject11(files, "11e.49")).toEqual({ "11e.49": "not-written" })
+  })
+
+  test("by importing it only where the reference solution to another chapter runs", async () => {
+    const retry = inProject("given/retry.ts")
+    const files = {
+      ...skeleton(11),
+      [inProject("flow.ts")]: "export const maxInFlight = 1, flow = {}",
+      [inProject("box.ts")]: "export const box = {}",
+      [retry]: `${skeleton(11)[retry] ?? ""}
+        import { box } from "../box.ts"; import { leaseFor } from "../reads.ts"; box.leaseFor = leaseFor`,
+      [inProject("index.ts")]: `import { box } from "./box.ts"; export { flow } from "./flow.ts"
+        export const leaseFor = (...args) => box.leaseFor(...args)`,
+    }
+
+    expect(await gradeProject11(files, "11e.49")).toEqual({ "11e.49": "not-written" })
+  })
+})
+
 test("an import of a skipped project by its path is like one by its name", async () => {
   const files = edited({ ...skeleton(10), ...ofStudent(10) }, "machine.ts", [
     '"#01-kv-server"',
