@@ -7,7 +7,16 @@ import { join, sep } from "node:path"
 import { writeFile } from "#host/files"
 import { hasCode, hashOf } from "../../../lib/files.ts"
 import { clip } from "../../../lib/text/style.ts"
-import { badPathCodes, maxBytes, openArchive, tooLarge, whyPathIsUnusable, type SubmittedFile } from "./unpack.ts"
+import {
+  badPathCodes,
+  maxBytes,
+  maxNameBytes,
+  maxShownPath,
+  openArchive,
+  tooLarge,
+  whyPathIsUnusable,
+  type SubmittedFile,
+} from "./unpack.ts"
 
 /** A file that could not be unpacked. */
 export interface LeftOut {
@@ -35,8 +44,6 @@ export function unpackInto(folder: string, archive: string): readonly LeftOut[] 
 
   return leftOut
 }
-
-const maxShownPath = 120
 
 /** Returns the reason for the first file that is missing from these files or folders, if any is. */
 export function whatIsLeftOutOf(places: readonly string[], leftOut: readonly LeftOut[]): string | undefined {
@@ -78,8 +85,10 @@ function startOfPath(path: string): readonly string[] {
   return segments.map((name) => (name === ".." ? "__" : shortenName(name)))
 }
 
-/** File systems allow 255 bytes, which a platform can exceed when it puts the student's name before the file's. */
+/** A platform can make a name too long when it puts the student's name before the file's. */
 function shortenName(name: string): string {
   const bytes = Buffer.from(name)
-  return bytes.length <= 255 ? name : `${bytes.toString("utf8", 0, 200)}${hashOf(name).slice(0, 8)}${name.slice(-8)}`
+  if (bytes.length <= maxNameBytes) return name
+
+  return `${bytes.toString("utf8", 0, 200)}${hashOf(name).slice(0, 8)}${name.slice(-8)}`
 }

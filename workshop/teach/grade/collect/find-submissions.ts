@@ -117,10 +117,14 @@ function loneEntryIn(folder: string, isStudent: IsStudent): string | undefined {
   const [name, ...others] = entriesIn(folder).map(([each]) => each)
   if (name === undefined || others.length > 0) return undefined
 
-  const path = join(folder, name)
-  const { student, id } = parseName(name, { isFolder: !isFile(path) })
-  return id !== null || isStudent(student) ? undefined : path
+  if (exportName.test(name)) return join(folder, name) // even if somebody has typed "export" as their id
+
+  const { student, id } = parseName(name)
+  return id !== null || isStudent(name) || isStudent(student) ? undefined : join(folder, name)
 }
+
+/** The name that Gradescope gives to the folder in an export. */
+const exportName = /^assignment_\d+_export$/
 
 /** An archive of the folder `week-3` has that folder at its top, which must not be taken for a student. */
 function withoutWrapper(folder: string, isStudent: IsStudent): string {
@@ -148,6 +152,13 @@ function findInFolder({ folder: path, leftOut }: ClassFolder, source: string, is
   const exportFolder = [path, inner ?? path].find((folder) => existsSync(join(folder, exportMetadata)))
   if (exportFolder === undefined) return groupByStudent(entries, isStudent, leftOut)
 
+  if (exportFolder !== path && !exportName.test(basename(exportFolder))) {
+    const name = oneLine(basename(exportFolder))
+    throw new UsageError(
+      `${source}: ${name} has a ${exportMetadata}. If it is an export from Gradescope, name that folder itself. If it is a student's work, remove that file`,
+    )
+  }
+
   const exported = findInExport(exportFolder)
   const work = exported.work.map((found) => ({
     ...found,
@@ -157,8 +168,8 @@ function findInFolder({ folder: path, leftOut }: ClassFolder, source: string, is
 }
 
 /** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
-const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/
-const canvasName = /^(?<student>[^_@]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+)$/i
+const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/s
+const canvasName = /^(?<student>[^_@]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+)$/is
 
 /** The dot in an email address does not begin an extension, unless what follows is a well-known one. */
 function withoutExtension(name: string): string {
@@ -177,7 +188,7 @@ function parseName(
   { isFolder = false, mayBeFromCanvas = true } = {},
 ): { readonly student: string; readonly id: string | null; readonly file: string } {
   // Canvas comes first, because the end of its name is the student's choice, and could look like Moodle's.
-  const canvas = isFolder || !mayBeFromCanvas ? undefined : canvasName.exec(name)?.groups
+  const canvas = mayBeFromCanvas ? canvasName.exec(name)?.groups : undefined
   const moodle = canvas ? undefined : moodleName.exec(name)?.groups
   const plainName = isFolder && !isArchive(name) ? name : withoutExtension(name)
   const { student = plainName, id, file = name } = canvas ?? moodle ?? {}
@@ -216,17 +227,18 @@ function groupByStudent(
   const people = new Map<string, { student: string; id: string | null; items: readonly Item[] }>()
   const skipped: string[] = []
 
-  // Among other names, one such as `project_4_2027_final.zip` has Canvas's form only by chance.
-  const mayBeFromCanvas = entries.filter(([name]) => canvasName.test(name)).length >= entries.length / 2
+  // Among other names, one such as `project_4_2027_final.zip` has Canvas's form only by chance. So do folders alone:
+  // Canvas makes none, though a backslash in the name of a student's file becomes one when it is unpacked.
+  const likeCanvas = entries.filter(([name]) => canvasName.test(name))
+  const mayBeFromCanvas = likeCanvas.length >= entries.length / 2 && !likeCanvas.every(([, path]) => isFolderAt(path))
 
   for (const [name, rawPath] of entries) {
     const path = isUtf8(rawPath) ? String(rawPath) : linkTo(rawPath)
-    const stat = existsSync(path) ? statSync(path) : undefined // follows links: the instructor made this folder
-    const isFolder = stat?.isDirectory() === true
+    const isFolder = isFolderAt(rawPath)
     const { student, id, file } = parseName(name, { isFolder, mayBeFromCanvas })
 
     const isNamedLikeWork = id !== null || isArchive(name) || isCode(name) || isStudent(student)
-    const isWork = isFolder || (stat?.isFile() === true && (isNamedLikeWork || hasWork(path)) && !isDownload(path))
+    const isWork = isFolder || (isFile(path) && (isNamedLikeWork || hasWork(path)) && !isDownload(path))
     if (!isWork) {
       skipped.push(oneLine(name))
       continue
@@ -245,6 +257,9 @@ function groupByStudent(
   })
   return { work, skipped, fetched: [], warnings: [] }
 }
+
+/** Follows links, since the instructor has made the folder that this is in. */
+const isFolderAt = (path: Buffer): boolean => existsSync(path) && statSync(path).isDirectory()
 
 /** The instructor's own spreadsheets and documents are zip files too. */
 const officeDocument = /\.(xlsx|docx|pptx|od[stp]|numbers|pages)$/i

@@ -87,8 +87,11 @@ function unlessDamaged<T>(read: () => T): T {
   }
 }
 
-/** zlib does not say how much it had decompressed when it found damage. This allows only a few such files. */
-const bytesPerDamagedFile = maxBytes / 4
+/**
+ * zlib does not say how much it had decompressed when it found damage, so we assume the worst ratio that deflate has:
+ * https://zlib.net/zlib_tech.html. There is a cap, so that one damaged file leaves room for the rest of the upload.
+ */
+const bytesChargedFor = (damagedFile: Buffer): number => Math.min(1032 * damagedFile.length, maxBytes / 4)
 
 function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
   try {
@@ -98,7 +101,7 @@ function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
   } catch (error) {
     if (hasCode(error, ["ERR_BUFFER_TOO_LARGE"])) addToTotal(unpacked, 0, Infinity)
 
-    unpacked.bytes += bytesPerDamagedFile
+    unpacked.bytes += bytesChargedFor(bytes)
     throw new Error(damaged, { cause: error })
   }
 }
@@ -134,6 +137,12 @@ function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[
 
 /** An archive can have paths of any size. These limits are far above a real upload's, and fit in our own zip files. */
 const maxPath = { segments: 100, bytes: 4096 }
+
+/** What file systems allow for one name in a path. */
+export const maxNameBytes = 255
+
+/** How much of a path a message shows. */
+export const maxShownPath = 120
 
 /** Says why we do not handle a path from an archive, or returns `undefined` if we do. */
 export function whyPathIsUnusable(path: string): "too deep" | "too long" | undefined {

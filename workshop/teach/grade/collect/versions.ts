@@ -8,12 +8,13 @@ import { countStubs } from "../../../course/skeletons.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { formatSome, oneLine } from "../../../lib/text/style.ts"
+import { clip, formatSome, oneLine } from "../../../lib/text/style.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
-import { copiesOf, isForOurCode } from "./project-folders.ts"
+import { copiesOf, enclosingFolders, isForOurCode } from "./project-folders.ts"
 import { withoutSourceMapLinks } from "./read-submission.ts"
 import { isUnchanged, recognize, skeletonFilesOf } from "./recognize.ts"
+import { maxNameBytes, maxShownPath } from "./unpack.ts"
 import type { UploadContents } from "./upload-contents.ts"
 import type { Unreadable } from "./upload.ts"
 import { indexOf, isIn, usageOf } from "./used-files.ts"
@@ -177,7 +178,7 @@ function unreadableWithProject(
   const onlyVersion = versions.length === 1 ? versions[0] : undefined
   const besideSkeleton = onlyVersion ? unreadableBesideSkeleton(stage, onlyVersion.files, upload) : []
   const unplaced = untried.map((file) => ({ reason: describeMisplaced(file), evidence: file.bytes }))
-  const gaps = versions.flatMap(({ files }) => gapsIn(stage, files))
+  const gaps = versions.flatMap(({ files }) => [...gapsIn(stage, files), ...unwritableIn(files)])
 
   return [...upload.unreadable, ...besideSkeleton, ...unplaced, ...gaps]
 }
@@ -198,6 +199,18 @@ function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
   }
 
   return gaps
+}
+
+/** An archive can have files that no disk can. The grader could not write them, and so could not run the others. */
+function unwritableIn(files: ProjectFiles): readonly Unreadable[] {
+  const folders = new Set([...files.keys()].flatMap(enclosingFolders))
+
+  return [...files].flatMap(([path, evidence]) => {
+    if (folders.has(`${path}/`)) return [{ reason: `${path} is both a file and a folder`, evidence }]
+
+    const isTooLong = path.split("/").some((name) => Buffer.byteLength(name) > maxNameBytes)
+    return isTooLong ? [{ reason: `${clip(path, maxShownPath)} has a name that is too long`, evidence }] : []
+  })
 }
 
 /**

@@ -67,7 +67,7 @@ function visibleTests({ showPrivate }: Settings, { project, best }: ProjectScore
  * remarks about the submitted files.
  */
 export function formatOverview({ settings }: Gradebook, row: Row): string {
-  const title = `# ${row.student.student}: ${formatOutcome(row.total.outcome, row.total.points)}`
+  const title = `# ${escaped(row.student.student)}: ${formatOutcome(row.total.outcome, row.total.points)}`
   return `${title}\n\n${formatOverviewOf(settings, row.projects)}`
 }
 

@@ -62,8 +62,8 @@ test("a file that looks like a tar file and like a gzip file at once is not deco
   expect(collectFrom(makeFolder({ "work.tgz": gzipSync(both) })).unreadable).toContain("neither a zip file nor a tar")
 })
 
-test("only a few damaged gzip files in an upload are decompressed, since each can take seconds", () => {
-  const cutOff = gzipSync("work").subarray(0, -1)
+test("only a few large gzip files with damage are decompressed, since each can take seconds", () => {
+  const cutOff = gzipSync(Buffer.alloc(2 ** 20), { level: 0 }).subarray(0, -1)
   const unpacked = { entries: 0, bytes: 0 }
   const open = () => openArchive(cutOff, () => true, unpacked)
 
@@ -74,4 +74,12 @@ test("only a few damaged gzip files in an upload are decompressed, since each ca
 test("the limit on the number of files holds for all archives of an upload together", () => {
   const half = Buffer.concat([...Array<Buffer>(maxFiles / 2).fill(emptyTarEntry("a.txt")), Buffer.alloc(1024)])
   expect(collectFrom(makeFolder({ "a.tar": half, "b.tar": half })).unreadable).toContain("too many files")
+})
+
+test.each([
+  ["has a name that is too long", { [`projects/lib/${"a".repeat(300)}.ts`]: "" }],
+  ["is both a file and a folder", { "projects/lib/a.ts": "", "projects/lib/a.ts/b.ts": "" }],
+])("an archive with a path that %s is a question for the instructor, and not a score of 0", (why, others) => {
+  const upload = makeFolder({ "work.zip": zip({ [logFile]: correctLog(), ...others }) })
+  expect(collectFrom(upload).unreadable).toContain(why)
 })

@@ -237,28 +237,6 @@ test("Gradescope: numbered folders, and a file with the students' names", () => 
   expect(findProjects(saveArchive(classArchive)).projects).toEqual([["Ada Lovelace", index]])
 })
 
-test("a student cannot submit a platform export containing other students' work", () => {
-  const metadata = "submission_1:\n  :submitters:\n  - :name: ben\n"
-  const folder = makeFolder({
-    "eve/submission_metadata.yml": metadata,
-    [`eve/submission_1/${index}`]: "",
-    [`ben/${index}`]: "",
-  })
-
-  expect(findProjects(folder).projects.map(([name]) => name)).toEqual(["ben", "eve"])
-})
-
-test("nor can a student who is the only one in a download, or in a folder", () => {
-  const metadata = "submission_1:\n  :submitters:\n  - :name: ben\n"
-  const exportIn = (top: string) => ({ [`${top}/submission_metadata.yml`]: metadata, [`${top}/submission_1/a.ts`]: "" })
-  const authorsIn = (path: string) =>
-    findSubmissions(path, { isStudent: (name) => name === "eve" }).work.map(formatAuthors)
-
-  expect(authorsIn(saveArchive(zip(exportIn("Eve_2_assignsubmission_file"))))).toEqual([expect.stringMatching(/^Eve/)])
-  expect(authorsIn(makeFolder(exportIn("eve")))).toEqual(["eve"])
-  expect(authorsIn(makeFolder(exportIn("week_3_2027_export")))).toEqual(["ben"])
-})
-
 test("an instructor's own folder: links and Unix archives; other files are reported, with control characters escaped", () => {
   const ada = makeFolder({ [index]: "new", "old/projects/04-the-log/index.ts": "old" })
   const all = makeFolder({ "notes.txt": "", "\u001b[2Jeve/report.pdf": "", "broken.zip": "no archive" })
