@@ -6,7 +6,15 @@ import { canMeasureTime } from "#host/processes"
 import { categoryOf, groupOf, isOptional } from "../../course/required.ts"
 import { specOf } from "../../course/spec.ts"
 import { memoize } from "../../lib/memoize.ts"
-import type { TestInfo, Failure, FailureKind, MixedBuild, TimeLimits, RunSettings } from "../suite/protocol.ts"
+import {
+  mustFail,
+  type TestInfo,
+  type Failure,
+  type FailureKind,
+  type MixedBuild,
+  type TimeLimits,
+  type RunSettings,
+} from "../suite/protocol.ts"
 import { inBatches, inQueues, isQuick, shuffled } from "./batches.ts"
 import type { StudentFunction } from "../coverage/instrumented-project.ts"
 import type { Sandbox } from "../sandbox/sandbox.ts"
@@ -204,6 +212,7 @@ export class SuiteRun {
    */
   #buildToLoad({ id }: TestInfo): MixedBuild | undefined {
     if (!this.#options.sandbox) return undefined
+    if (id === mustFail.id) return undefined // it looks for tampering in the process that has run the last tests
 
     const build = this.#settings.byTest[id] ?? this.#settings
     return "module" in build ? build : undefined // otherwise, the test fails without running any of the project
