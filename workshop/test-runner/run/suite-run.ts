@@ -177,7 +177,7 @@ export class SuiteRun {
       await this.#results.waitForTurn(test)
       if (!this.#isOver && this.#isWasteOfTime(test)) this.#record({ ...test, failure: notRun }, 0)
 
-      const needed = this.#buildToLoad(test) ?? build
+      const needed = this.#buildToLoad(test) ?? (process ? build : this.#settings)
       if (process && needed.module !== build.module) {
         this.#close(process)
         process = undefined
@@ -280,8 +280,10 @@ export class SuiteRun {
       if (!(error instanceof ProcessDied)) throw error
       if (!isFirst) return await this.#load(test, build) // an earlier project in this process may be at fault
 
+      // If only the build for one part does not load, that is a failure of the part's tests, and not of the project.
+      const kind = module === this.#settings.module ? "load" : error.failure.kind
       const summary = `while loading your files: ${error.failure.summary}`
-      this.#loadFailures.set(build.module, { ...error.failure, kind: "load", summary })
+      this.#loadFailures.set(build.module, { ...error.failure, kind, summary })
       return undefined
     }
   }
