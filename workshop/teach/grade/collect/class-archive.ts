@@ -25,11 +25,17 @@ export interface LeftOut {
   readonly reason: string
 }
 
-/** @throws if the archive itself is damaged or too large */
-export function unpackInto(folder: string, archive: string): readonly LeftOut[] {
+type NameTest = (name: string) => boolean
+
+/**
+ * @param beginsFileName  whether a text is how a platform begins the name of a student's file
+ * @throws if the archive itself is damaged or too large
+ */
+export function unpackInto(folder: string, archive: string, beginsFileName: NameTest): readonly LeftOut[] {
   const leftOut: LeftOut[] = []
 
-  for (const file of openArchive(readFileSync(archive), () => true)) {
+  for (const entry of openArchive(readFileSync(archive), () => true)) {
+    const file = { ...entry, path: pathOf(entry, beginsFileName) }
     const why = unpackFile(folder, file)
     if (why === undefined) continue
 
@@ -43,6 +49,13 @@ export function unpackInto(folder: string, archive: string): readonly LeftOut[] 
   }
 
   return leftOut
+}
+
+/** A backslash in the name of a student's file must not make a folder, which would hide whose upload it is. */
+function pathOf({ path, storedPath = path }: SubmittedFile, beginsFileName: NameTest): string {
+  const [start = ""] = storedPath.split("\\")
+  const isOneName = !storedPath.includes("/") && beginsFileName(start)
+  return isOneName ? storedPath.replaceAll("\\", "_") : path
 }
 
 /** Returns the reason for the first file that is missing from these files or folders, if any is. */

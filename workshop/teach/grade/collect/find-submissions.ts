@@ -100,7 +100,7 @@ interface ClassFolder {
 function unpacked(file: string): ClassFolder {
   const folder = scratchFolder()
   try {
-    return { folder, leftOut: unpackInto(folder, file) }
+    return { folder, leftOut: unpackInto(folder, file, (name) => canvasName.test(name)) }
   } catch (error) {
     throw new UsageError(`${file}: cannot be unpacked: ${messageOf(error)}`)
   }
@@ -109,28 +109,18 @@ function unpacked(file: string): ClassFolder {
 const entriesIn = (folder: string): ReturnType<typeof listFolder> =>
   listFolder(Buffer.from(resolve(folder))).filter(([name]) => !name.startsWith(".") && name !== "__MACOSX")
 
-/**
- * The only entry in a folder, which may be a download or a folder with the whole class. An entry that is a student's is
- * never taken for that, since they could put a classmate's name on their work, or metadata with an earlier time.
- */
-function loneEntryIn(folder: string, isStudent: IsStudent): string | undefined {
+/** The name of the only entry in a folder, unless a platform has named it as one student's upload. */
+function loneNameIn(folder: string): string | undefined {
   const [name, ...others] = entriesIn(folder).map(([each]) => each)
-  if (name === undefined || others.length > 0) return undefined
-
-  if (exportName.test(name)) return join(folder, name) // even if somebody has typed "export" as their id
-
-  const { student, id } = parseName(name)
-  return id !== null || isStudent(name) || isStudent(student) ? undefined : join(folder, name)
+  return name === undefined || others.length > 0 || parseName(name).id !== null ? undefined : name
 }
-
-/** The name that Gradescope gives to the folder in an export. */
-const exportName = /^assignment_\d+_export$/
 
 /** An archive of the folder `week-3` has that folder at its top, which must not be taken for a student. */
 function withoutWrapper(folder: string, isStudent: IsStudent): string {
-  const inner = loneEntryIn(folder, isStudent)
-  if (inner === undefined) return folder
+  const name = loneNameIn(folder)
+  if (name === undefined || isStudent(name)) return folder
 
+  const inner = join(folder, name)
   const isWork = isRepository(inner) || existsSync(join(inner, "index.ts"))
   return statSync(inner).isDirectory() && !isWork && entriesIn(inner).length > 1 ? inner : folder
 }
@@ -144,20 +134,11 @@ function findInFolder({ folder: path, leftOut }: ClassFolder, source: string, is
     )
   }
 
-  const entries = entriesIn(path)
+  const inner = wholeClassIn(path, source, isStudent)
+  if (inner !== undefined && isFile(inner)) return findInFolder(unpacked(inner), source, isStudent)
 
-  const inner = loneEntryIn(path, isStudent)
-  if (inner !== undefined && isDownload(inner)) return findInFolder(unpacked(inner), source, isStudent)
-
-  const exportFolder = [path, inner ?? path].find((folder) => existsSync(join(folder, exportMetadata)))
-  if (exportFolder === undefined) return groupByStudent(entries, isStudent, leftOut)
-
-  if (exportFolder !== path && !exportName.test(basename(exportFolder))) {
-    const name = oneLine(basename(exportFolder))
-    throw new UsageError(
-      `${source}: ${name} has a ${exportMetadata}. If it is an export from Gradescope, name that folder itself. If it is a student's work, remove that file`,
-    )
-  }
+  const exportFolder = isExport(path) ? path : inner
+  if (exportFolder === undefined) return groupByStudent(entriesIn(path), isStudent, leftOut)
 
   const exported = findInExport(exportFolder)
   const work = exported.work.map((found) => ({
@@ -167,9 +148,33 @@ function findInFolder({ folder: path, leftOut }: ClassFolder, source: string, is
   return { ...exported, work }
 }
 
+const isExport = (folder: string): boolean => existsSync(join(folder, exportMetadata))
+
+/** The name that Gradescope gives to the folder in an export. */
+const exportName = /^assignment_\d+_export$/
+
+/**
+ * Finds a platform's download or export that is the only entry in a folder.
+ * @throws UsageError if it could also be one student's upload. They would choose the names and times that are in it
+ */
+function wholeClassIn(folder: string, source: string, isStudent: IsStudent): string | undefined {
+  const name = loneNameIn(folder)
+  if (name === undefined) return undefined
+
+  const path = join(folder, name)
+  if (!isDownload(path) && !isExport(path)) return undefined
+
+  const mayBeUpload = isFile(path) ? isStudent(withoutExtension(name)) : !exportName.test(name)
+  if (!mayBeUpload) return path
+
+  throw new UsageError(
+    `${source}: ${oneLine(name)} looks like a whole class's download, but could be one student's upload. If it is the class's, give its own path as the source`,
+  )
+}
+
 /** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
 const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/s
-const canvasName = /^(?<student>[^_@]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.+)$/is
+const canvasName = /^(?<student>[^_@]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.*)$/is
 
 /** The dot in an email address does not begin an extension, unless what follows is a well-known one. */
 function withoutExtension(name: string): string {
@@ -188,7 +193,7 @@ function parseName(
   { isFolder = false, mayBeFromCanvas = true } = {},
 ): { readonly student: string; readonly id: string | null; readonly file: string } {
   // Canvas comes first, because the end of its name is the student's choice, and could look like Moodle's.
-  const canvas = mayBeFromCanvas ? canvasName.exec(name)?.groups : undefined
+  const canvas = isFolder || !mayBeFromCanvas ? undefined : canvasName.exec(name)?.groups
   const moodle = canvas ? undefined : moodleName.exec(name)?.groups
   const plainName = isFolder && !isArchive(name) ? name : withoutExtension(name)
   const { student = plainName, id, file = name } = canvas ?? moodle ?? {}
@@ -227,18 +232,17 @@ function groupByStudent(
   const people = new Map<string, { student: string; id: string | null; items: readonly Item[] }>()
   const skipped: string[] = []
 
-  // Among other names, one such as `project_4_2027_final.zip` has Canvas's form only by chance. So do folders alone:
-  // Canvas makes none, though a backslash in the name of a student's file becomes one when it is unpacked.
-  const likeCanvas = entries.filter(([name]) => canvasName.test(name))
-  const mayBeFromCanvas = likeCanvas.length >= entries.length / 2 && !likeCanvas.every(([, path]) => isFolderAt(path))
+  // Among other names, one such as `project_4_2027_final.zip` has Canvas's form only by chance.
+  const mayBeFromCanvas = entries.filter(([name]) => canvasName.test(name)).length >= entries.length / 2
 
   for (const [name, rawPath] of entries) {
     const path = isUtf8(rawPath) ? String(rawPath) : linkTo(rawPath)
-    const isFolder = isFolderAt(rawPath)
+    const stat = existsSync(path) ? statSync(path) : undefined // follows links: the instructor made this folder
+    const isFolder = stat?.isDirectory() === true
     const { student, id, file } = parseName(name, { isFolder, mayBeFromCanvas })
 
     const isNamedLikeWork = id !== null || isArchive(name) || isCode(name) || isStudent(student)
-    const isWork = isFolder || (isFile(path) && (isNamedLikeWork || hasWork(path)) && !isDownload(path))
+    const isWork = isFolder || (stat?.isFile() === true && (isNamedLikeWork || hasWork(path)) && !isDownload(path))
     if (!isWork) {
       skipped.push(oneLine(name))
       continue
@@ -257,9 +261,6 @@ function groupByStudent(
   })
   return { work, skipped, fetched: [], warnings: [] }
 }
-
-/** Follows links, since the instructor has made the folder that this is in. */
-const isFolderAt = (path: Buffer): boolean => existsSync(path) && statSync(path).isDirectory()
 
 /** The instructor's own spreadsheets and documents are zip files too. */
 const officeDocument = /\.(xlsx|docx|pptx|od[stp]|numbers|pages)$/i

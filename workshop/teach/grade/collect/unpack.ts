@@ -8,6 +8,8 @@ import { hasCode } from "../../../lib/files.ts"
 
 export interface SubmittedFile {
   readonly path: string
+  /** The path as a zip file has it, in which a backslash may or may not separate folders. */
+  readonly storedPath?: string
   readonly size: number
   /** The modification time, in milliseconds since 1970. */
   readonly time: number
@@ -130,8 +132,9 @@ function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[
   return files.map((entry) => {
     const { attr, size, time } = entry.header
     const isLink = attr >>> 28 === symbolicLinkType
-    const path = decodeName(entry.rawEntryName).replaceAll("\\", "/") // some Windows programs write backslashes
-    return { path, size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
+    const storedPath = decodeName(entry.rawEntryName)
+    const path = storedPath.replaceAll("\\", "/") // some Windows programs write backslashes
+    return { path, storedPath, size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
   })
 }
 

@@ -27,8 +27,14 @@ test("nor can a student who is the only one in a download, or in a folder", () =
     findSubmissions(path, { isStudent: (name) => name === "eve" }).work.map(formatAuthors)
 
   expect(authorsIn(saveArchive(zip(exportIn("Eve_2_assignsubmission_file"))))).toEqual([expect.stringMatching(/^Eve/)])
-  expect(authorsIn(makeFolder(exportIn("eve")))).toEqual(["eve"])
-  expect(() => authorsIn(makeFolder(exportIn("raft-darkhorse")))).toThrow("name that folder itself")
+
+  const inDoubt = [
+    makeFolder(exportIn("eve")),
+    makeFolder(exportIn("raft-darkhorse")),
+    makeFolder({ "eve.zip": zip({ "ben_1_10_index.ts": "" }) }),
+    saveArchive(zip(exportIn("eve"))),
+  ]
+  for (const source of inDoubt) expect(() => authorsIn(source)).toThrow("could be one student's upload")
 })
 
 test("an export is recognized even if a student's id is a word in its name", () => {
@@ -53,4 +59,18 @@ test.each([
 
   const { work } = findSubmissions(saveArchive(archive.toBuffer()))
   expect(work.flatMap(({ authors }) => authors.map(({ student }) => student))).toEqual(["ada", "eve"])
+})
+
+test("a backslash makes no folder for a student who is alone in a download from Canvas, but does for Windows", () => {
+  function authorsIn(...paths: readonly string[]) {
+    const archive = new AdmZip()
+    for (const [i, path] of paths.entries()) archive.addFile(String(i), Buffer.from("")).entryName = path
+    return findSubmissions(saveArchive(archive.toBuffer())).work.flatMap(({ authors }) => authors)
+  }
+
+  expect(authorsIn("eve_2_20_ada@example.edu\\work.zip")).toMatchObject([{ student: "eve", id: "2" }])
+  expect(authorsIn("week\\ada_1_10_a.zip", "week\\eve_2_20_a.zip")).toMatchObject([
+    { student: "ada" },
+    { student: "eve" },
+  ])
 })
