@@ -281,9 +281,9 @@ export class SuiteRun {
       if (!isFirst) return await this.#load(test, build) // an earlier project in this process may be at fault
 
       // If only the build for one part does not load, that is a failure of the part's tests, and not of the project.
-      const kind = module === this.#settings.module ? "load" : error.failure.kind
-      const summary = `while loading your files: ${error.failure.summary}`
-      this.#loadFailures.set(build.module, { ...error.failure, kind, summary })
+      const { failure } = error
+      const ofProject: Failure = { ...failure, kind: "load", summary: `while loading your files: ${failure.summary}` }
+      this.#loadFailures.set(build.module, module === this.#settings.module ? ofProject : failure)
       return undefined
     }
   }
