@@ -1,7 +1,7 @@
 /** What `workshop grade` prints. It names everybody who needs a decision, and leaves the rest to the report. */
 import { existsSync, readdirSync } from "node:fs"
 import { join } from "node:path"
-import type { Source } from "../../grade/collect/source.ts"
+import { formatAuthors, type Source } from "../../grade/collect/source.ts"
 import { hasCodeToRun, type Collection } from "../../grade/facts/facts.ts"
 import { changesFile, type ScoreChange } from "../../grade/out/changes.ts"
 import { isForPlatform } from "../../grade/out/grades-csv.ts"
@@ -32,13 +32,16 @@ export interface AddedCollection {
   readonly added: number
 }
 
+const describeUnreadable = (entries: Collection["entries"]): string =>
+  `${count(entries.length, "upload")} that could not be read in full, from ${oneLine(formatSome(entries.map(formatAuthors)))}`
+
 /** Says what was collected, and warns about what is odd in the work itself. */
 export function printCollected(settings: Settings, source: Source, all: readonly AddedCollection[]): void {
   for (const { collection, added } of all) {
     const { id, project, entries } = collection
-    const unreadable = entries.filter((entry) => entry.unreadable !== undefined).length
+    const unreadable = entries.filter((entry) => entry.unreadable !== undefined)
     const found = entries.filter(hasCodeToRun).length
-    const more = unreadable > 0 ? `, and ${count(unreadable, "upload")} that could not be read in full` : ""
+    const more = unreadable.length > 0 ? `, and ${describeUnreadable(unreadable)}` : ""
     print(
       `Collected project ${project}: ${count(found, "submission")}, ${added} new${more}. ${dim(`This is collection ${id}.`)}`,
     )
