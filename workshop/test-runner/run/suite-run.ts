@@ -177,7 +177,10 @@ export class SuiteRun {
       await this.#results.waitForTurn(test)
       if (!this.#isOver && this.#isWasteOfTime(test)) this.#record({ ...test, failure: notRun }, 0)
 
-      const needed = this.#buildToLoad(test) ?? (process ? build : this.#settings)
+      // If any build will do, we keep the running process. A new one gets the default build, because
+      // the previous test's build may be one that does not load.
+      const usualBuild = process ? build : this.#settings
+      const needed = this.#buildToLoad(test) ?? usualBuild
       if (process && needed.module !== build.module) {
         this.#close(process)
         process = undefined
