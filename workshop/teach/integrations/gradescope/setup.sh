@@ -3,7 +3,11 @@
 set -euo pipefail
 apt-get update
 apt-get install -y --no-install-recommends nodejs npm # add python3 or golang-go if your students use them
-npm install -g node@22 # the distribution's version is often too old
-node -e 'const [major] = process.versions.node.split("."); if (Number(major) < 20) { console.error("Node.js 20.19 or later is required"); process.exit(1) }'
+
+# The distribution's Node is often too old, and its npm may not find its own modules under another Node. So we use them
+# only to install a newer pair. Without --force, an old Node would refuse the new npm, which it never has to run.
+npm install --global --force node@24 npm@11
+hash -r
+
 cd "${AUTOGRADER:-/autograder}/source"
-npm ci --no-audit --no-fund
+npm ci --no-audit --no-fund --engine-strict
