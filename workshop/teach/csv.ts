@@ -14,6 +14,12 @@ export function formatCsv(rows: readonly CsvRow[]): string {
 }
 
 /**
+ * Formats a table that people open in a spreadsheet. It begins with a byte order mark, without which Excel does not
+ * take it for UTF-8, and garbles the accents in names.
+ */
+export const formatSpreadsheet = (rows: readonly CsvRow[]): string => `\ufeff${formatCsv(rows)}`
+
+/**
  * Reads a file in any encoding that a spreadsheet or an editor saves text in.
  * @throws UsageError if it is missing, or not text
  */
@@ -52,7 +58,13 @@ export function parseCsv(file: string, text: string): readonly (readonly string[
   const delimiter = guessDelimiter(text)
 
   try {
-    const rows = parse(text, { delimiter, relax_column_count: true, relax_quotes: true, skip_empty_lines: true })
+    const rows = parse(text, {
+      delimiter,
+      bom: true,
+      relax_column_count: true,
+      relax_quotes: true,
+      skip_empty_lines: true,
+    })
     return rows.map((row) => row.map((cell) => cell.replace(formulaEscape, "").trim()))
   } catch (error) {
     throw new UsageError(`${file}: expected CSV: ${messageOf(error)}`)

@@ -9,7 +9,7 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import { rightAnswers } from "../../pages/exam/grading.ts"
 import { answerFieldsOf, pointsField, type ExamAnswers, type ExamQuestion } from "../../pages/exam/questions.ts"
-import { formatCsv, parseCsv, readText } from "../csv.ts"
+import { formatSpreadsheet, parseCsv, readText } from "../csv.ts"
 import { formatPerson } from "../people/person.ts"
 import { headings } from "../people/class-list.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
@@ -46,9 +46,8 @@ export function formatAnswerTable({ papers }: Exam, isKey: boolean): string {
     return [paper.code, formatPerson(paper), ...fields.map((_, i) => answers[i] ?? "")]
   }
 
-  const byteOrderMark = "\ufeff" // without it, Excel shows names with accents wrongly
   const heading = ["paper", "student", ...fields]
-  return byteOrderMark + formatCsv([heading, ...papers.map(rowOf)])
+  return formatSpreadsheet([heading, ...papers.map(rowOf)])
 }
 
 /**

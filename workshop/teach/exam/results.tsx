@@ -6,7 +6,7 @@ import type { ExamRafts } from "../../pages/exam/rafts.ts"
 import { formatExamPage } from "../../pages/exam/views/page.tsx"
 import { Grading, hasModelAnswer, ModelAnswer, Question } from "../../pages/exam/views/question-view.tsx"
 import { SheetOfMoves } from "../../pages/exam/views/sheet.tsx"
-import { formatCsv } from "../csv.ts"
+import { formatSpreadsheet } from "../csv.ts"
 import { roundToHundredths } from "../grade/score/points.ts"
 import { formatPerson, takeName, type Person } from "../people/person.ts"
 import type { Exam } from "./exam.ts"
@@ -84,7 +84,7 @@ function formatScores({ papers }: Exam, results: readonly ExamResult[]): string 
     return [...identityCells, ...points, examTotalOf(result), totalPoints(questions), reviewNotes]
   })
 
-  return formatCsv([head, ...rows])
+  return formatSpreadsheet([head, ...rows])
 }
 
 interface AnswerProps {

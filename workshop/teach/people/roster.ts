@@ -4,7 +4,7 @@
  * wrong person.
  */
 import { memoize } from "../../lib/memoize.ts"
-import { formatCsv } from "../csv.ts"
+import { formatSpreadsheet } from "../csv.ts"
 import type { ClassList } from "./class-list.ts"
 import { foldCase, formatPerson, hasMoodleId, hasWords, takeName, type Person } from "./person.ts"
 
@@ -145,5 +145,5 @@ function idsDiffer(a: Person, b: Person): boolean {
 
 export function formatRoster(people: readonly Person[]): string {
   const rows = people.map(({ student, id, email }) => [student, id ?? "", email ?? ""])
-  return formatCsv([["name", "id", "email"], ...rows])
+  return formatSpreadsheet([["name", "id", "email"], ...rows])
 }

@@ -5,7 +5,7 @@
 import { appendFileSync, existsSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"
-import { formatCsv, parseCsv, readText } from "../../csv.ts"
+import { formatCsv, formatSpreadsheet, parseCsv, readText } from "../../csv.ts"
 import { formatPerson, type Person } from "../../people/person.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import type { ProjectScore } from "../score/project-score.ts"
@@ -115,9 +115,9 @@ export function recordChanges(out: string, gradebook: Gradebook): readonly Score
   if (changes.length === 0) return []
 
   const file = join(out, changesFile)
-  const heading = existsSync(file) ? [] : [["time", "student", "column", "before", "after", "note"]]
+  const heading = existsSync(file) ? "" : formatSpreadsheet([["time", "student", "column", "before", "after", "note"]])
   const when = formatTime(Date.now(), gradebook.settings.timeZone)
   const lines = changes.map(({ student, column, before, after, note }) => [when, student, column, before, after, note])
-  appendFileSync(file, formatCsv([...heading, ...lines]))
+  appendFileSync(file, heading + formatCsv(lines))
   return changes
 }

@@ -1,6 +1,6 @@
 /** Formats the scores as tables: `grades.csv` for a spreadsheet, and the files that Canvas and Moodle import. */
 import MarkdownIt from "markdown-it"
-import { formatCsv, type CsvRow } from "../../csv.ts"
+import { formatCsv, formatSpreadsheet, type CsvRow } from "../../csv.ts"
 import type { Person } from "../../people/person.ts"
 import {
   canvasHeadingFor,
@@ -41,7 +41,7 @@ export function formatGrades({ projects, exams, rows }: Gradebook): string {
     ...row.exams.flatMap(({ exam, outcome }) => [outcome ? cellOf(outcome) : "", exam.points]),
   ])
 
-  return formatCsv([heading, ...lines])
+  return formatSpreadsheet([heading, ...lines])
 }
 
 /**

@@ -160,7 +160,7 @@ test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and ma
 
   const roster = "name,id,email\nBo,01,a@x\nBo,2,b@x\n"
   expect(mail(roster)).toBe("a@x # Bo: 0 of 0\nsent to a@x\nb@x # Bo: 0 of 0\nsent to b@x\n")
-  expect(readFileSync(join(out, "grades.csv"), "utf8")).toMatch(/^student,id,email,.*\r\nBo,01,a@x,/)
+  expect(readFileSync(join(out, "grades.csv"), "utf8")).toMatch(/^\ufeffstudent,id,email,.*\r\nBo,01,a@x,/)
 
   expect(() => mail(`${roster}Cy,,`)).toThrow('"Cy"')
 })
