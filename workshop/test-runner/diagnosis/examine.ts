@@ -103,7 +103,7 @@ async function runAlone(shown: TestOutcome, run: FinishedRun): Promise<readonly 
 }
 
 /** Adds what the probes have recorded, unless the test has failed in another way this time. */
-function withCoverage(test: TestOutcome, rerun: TestOutcome | undefined): TestOutcome {
+export function withCoverage(test: TestOutcome, rerun: TestOutcome | undefined): TestOutcome {
   const { failure } = test
   const callTrace = rerun?.failure?.callTrace
   if (!failure || !rerun?.failure || !callTrace || !isSameFailure(failure, rerun.failure)) return test

@@ -279,6 +279,8 @@ export interface RunSettings extends TestConfig, Builds {
   readonly optionalRules?: readonly number[]
   /** Whether each test gets a new copy of the project. An untrusted project always does. */
   readonly reloads?: boolean
+  /** Whether the project was bundled with probes: see `test-runner/coverage/`. */
+  readonly hasProbes?: boolean
   /**
    * Whether to imitate the restrictions of the grader's sandbox, so that code that would fail in grading also fails in
    * `workshop test`.

@@ -48,7 +48,7 @@ export function cellsFor({ project, outcome, best, open }: ProjectScore, setting
 
 function describeFailure({ id, title, unwritten, blame, message }: TestRecord): string {
   if (unwritten) return `${id} ${title} (not written yet)`
-  if (blame?.error === "cpu-timeout") return `${id} ${title} (timed out)`
+  if (blame?.crash !== undefined) return `${id} ${blame.crash}`
 
   // The title would mislead if the failure is about no rule, as when an export is missing.
   return `${id} ${blame?.rules.length === 0 ? withoutScenario(message ?? title) : title}`

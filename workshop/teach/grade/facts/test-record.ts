@@ -28,10 +28,16 @@ export const testRecord = z.object({
   unsafe: z.literal(true).optional(),
   /**
    * Details of a failure, for grouping failures by their cause: the rules that were broken, a key that identifies the
-   * error (see `errorOf`), and whether this is the failure to fix first. None of this reveals private tests or seeds.
+   * error (see `errorOf`), and whether this is the failure to fix first. If the code threw or did not return, `crash`
+   * says so in one line, with the location if that is known. None of this reveals private tests or seeds.
    */
   blame: z
-    .object({ rules: z.array(z.number()).readonly(), error: z.string().optional(), isFirst: z.boolean() })
+    .object({
+      rules: z.array(z.number()).readonly(),
+      error: z.string().optional(),
+      crash: z.string().optional(),
+      isFirst: z.boolean(),
+    })
     .optional(),
 })
 

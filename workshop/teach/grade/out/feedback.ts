@@ -1,7 +1,6 @@
 /** Formats a student's feedback as Markdown. Every number in it is on the scale of the project's points. */
 import { formatProjects } from "../../../course/stages.ts"
 import { linesOf } from "../../../lib/text/lines.ts"
-import { clip } from "../../../lib/text/style.ts"
 import { withoutSecrets } from "../run/secrets.ts"
 import { commonFailureOf, loadErrorIn } from "../run/test-records.ts"
 import type { Gradebook, Row } from "../score/gradebook.ts"
@@ -72,15 +71,15 @@ export function formatOverview({ settings }: Gradebook, row: Row): string {
 }
 
 function formatOverviewOf(settings: Settings, scores: readonly ProjectScore[]): string {
-  const adviceLines = Math.min(maxAdviceLines, Math.floor(screen.lines / scores.length) - 1)
-  const lines = scores.flatMap((score) => formatOverviewItem(settings, score, adviceLines))
+  const linesPerProject = Math.floor(screen.lines / scores.length)
+  const lines = scores.flatMap((score) => formatOverviewItem(settings, score, linesPerProject))
 
   const remarks = [...new Set(scores.flatMap((score) => score.remarks))]
   if (remarks.length > 0) lines.push("", "About your files:", "", ...remarks.map((remark) => `- ${escaped(remark)}`))
   return lines.join("\n") + "\n"
 }
 
-function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines: number): readonly string[] {
+function formatOverviewItem(settings: Settings, score: ProjectScore, maxLines: number): readonly string[] {
   const { outcome, best } = score
   const heading = `**${formatHeading(score)}**`
   if (outcome.score === undefined) return [`- ${heading}.`]
@@ -89,14 +88,11 @@ function formatOverviewItem(settings: Settings, score: ProjectScore, adviceLines
   if (isNotStarted(best.verdict)) return [`- ${heading}. Not started.`]
 
   const notes = [heading, best.lateness.penaltyPercent > 0 && "late", formatCap(best.verdict)].filter(Boolean)
-  const advice = describeFirst(visibleTests(settings, score), (text) => fitInto(adviceLines, text))
-  return [`- ${clip(`${notes.join(", ")}.`, screen.columns)}`, ...advice.map((line) => `  ${line}`)]
-}
+  const headline = linesOf(`${notes.join(", ")}.`, screen.columns)
 
-function fitInto(maxLines: number, text: string): readonly string[] {
-  const lines = linesOf(text, screen.columns)
-  const lastLine = clip(lines.slice(maxLines - 1).join(" "), screen.columns)
-  return [...lines.slice(0, maxLines - 1), lastLine].filter(Boolean)
+  const room = { lines: Math.max(1, Math.min(maxAdviceLines, maxLines - headline.length)), columns: screen.columns }
+  const lines = [...headline, ...describeFirst(visibleTests(settings, score), room)]
+  return lines.map((line, i) => (i === 0 ? `- ${line}` : `  ${line}`))
 }
 
 /** Formats the feedback on one of the projects in a student's row. */

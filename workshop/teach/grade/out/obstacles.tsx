@@ -8,7 +8,7 @@ import type { GradedProject } from "../score/submissions.ts"
 import { rulesBrokenIn } from "./causes.ts"
 import { StudentLink } from "./history-page.tsx"
 import { FailedTest } from "./page.tsx"
-import { loadErrorsIn, obstaclesIn, type LoadError, type Obstacle } from "./statistics.ts"
+import { crashesIn, loadErrorsIn, obstaclesIn, type Obstacle, type StudentError } from "./statistics.ts"
 
 const maxObstacles = 5
 
@@ -16,14 +16,20 @@ const maxObstacles = 5
 export function Obstacles({ gradebook }: { readonly gradebook: Gradebook }) {
   const sections = gradebook.projects.toReversed().flatMap((project) => {
     const loadErrors = loadErrorsIn(gradebook, project)
+    const crashes = crashesIn(gradebook, project)
     const obstacles = obstaclesIn(gradebook, project).slice(0, maxObstacles)
-    if (loadErrors.length + obstacles.length === 0) return []
+    if (loadErrors.length + crashes.length + obstacles.length === 0) return []
 
     const classSize = gradebook.rows.length
     return (
       <>
         <h3>{titleOf(project.stage)}</h3>
-        {loadErrors.length > 0 && <LoadErrorsLine errors={loadErrors} project={project} classSize={classSize} />}
+        <ErrorsLine errors={loadErrors} project={project} classSize={classSize}>
+          <b>The code does not load</b>, so no test could run
+        </ErrorsLine>
+        <ErrorsLine errors={crashes} project={project} classSize={classSize}>
+          <b>The code throws an error or does not return</b>, as in an infinite loop
+        </ErrorsLine>
         {obstacles.map((obstacle) => (
           <ObstacleLine obstacle={obstacle} project={project} classSize={classSize} />
         ))}
@@ -48,15 +54,17 @@ interface ProjectProps {
   readonly classSize: number
 }
 
-function LoadErrorsLine({ errors, project, classSize }: ProjectProps & { readonly errors: readonly LoadError[] }) {
-  const summary = (
-    <>
-      <b>The code does not load</b>, so no test could run
-    </>
-  )
+interface ErrorsProps extends ProjectProps {
+  readonly errors: readonly StudentError[]
+  /** What the errors have in common. */
+  readonly children: ComponentChildren
+}
+
+function ErrorsLine({ errors, project, classSize, children }: ErrorsProps) {
+  if (errors.length === 0) return null
 
   return (
-    <Line students={errors.length} classSize={classSize} summary={summary}>
+    <Line students={errors.length} classSize={classSize} summary={children}>
       {errors.map(({ student, error }) => (
         <p>
           <StudentLink student={student} project={project} />: <Prose text={error} />

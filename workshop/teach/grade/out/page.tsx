@@ -54,11 +54,12 @@ export function formatPage(
 
 /** Shows a failed test in one line: its id, its title, the rules that were broken, and what kind of test it is. */
 export function FailedTest({ test }: { readonly test: TestRecord }) {
-  const rules = rulesBrokenIn(test)
+  const crash = test.blame?.crash
+  const rules = crash === undefined ? rulesBrokenIn(test) : []
 
   return (
     <>
-      <b>{test.id}</b> <Prose text={test.title} />{" "}
+      <b>{test.id}</b> <Prose text={crash ?? test.title} />{" "}
       {rules.length > 0 && <span class="soft">({formatRules(rules)})</span>}{" "}
       {test.unsafe && <span class="tag unsafe">unsafe</span>} {test.isPrivate && <span class="tag">private</span>}{" "}
       {test.isOptional && <span class="tag">optional</span>}

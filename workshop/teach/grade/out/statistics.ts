@@ -5,7 +5,7 @@ import { roundToHundredths } from "../score/points.ts"
 import type { ProjectScore } from "../score/project-score.ts"
 import { isUntimed, type GradedProject } from "../score/submissions.ts"
 import type { Student } from "../../people/roster.ts"
-import { causesOf } from "./causes.ts"
+import { causesOf, isCrash } from "./causes.ts"
 import { stateOf, type State } from "./sentences.ts"
 import type { TestRecord } from "../facts/test-record.ts"
 
@@ -51,8 +51,8 @@ export interface Obstacle {
 
 /**
  * Finds where the class is stuck, with the most common obstacle first. One mistake fails many tests, so a student
- * counts only for the first test of each cause. Code that is not written is no obstacle, and code that does not load
- * is stuck on no test in particular: see `loadErrorsIn`.
+ * counts only for the first test of each cause. Code that is not written is no obstacle, and code that does not load,
+ * throws or loops is stuck on no rule in particular: see `loadErrorsIn` and `crashesIn`.
  */
 export function obstaclesIn(gradebook: Gradebook, project: GradedProject): readonly Obstacle[] {
   const byTest = new Map<string, { test: TestRecord; students: Student[] }>()
@@ -61,8 +61,10 @@ export function obstaclesIn(gradebook: Gradebook, project: GradedProject): reado
     const tests = best?.verdict.tests ?? []
     if (commonFailureOf(tests) !== undefined) continue
 
-    for (const cause of causesOf(tests.filter(({ isOptional }) => !isOptional))) {
+    for (const cause of requiredCausesOf(tests)) {
       const [first] = cause
+      if (isCrash(first)) continue
+
       const obstacle = byTest.get(first.id) ?? { test: first, students: [] }
       obstacle.students.push(student)
       if (cause.some(({ unsafe }) => unsafe)) obstacle.test = { ...first, unsafe: true }
@@ -73,15 +75,29 @@ export function obstaclesIn(gradebook: Gradebook, project: GradedProject): reado
   return [...byTest.values()].toSorted((a, b) => b.students.length - a.students.length)
 }
 
-export interface LoadError {
+const requiredCausesOf = (tests: readonly TestRecord[]) => causesOf(tests.filter(({ isOptional }) => !isOptional))
+
+/** What keeps one student's code from giving a result. */
+export interface StudentError {
   readonly student: Student
   readonly error: string
 }
 
 /** Finds the students whose project does not load. */
-export function loadErrorsIn(gradebook: Gradebook, project: GradedProject): readonly LoadError[] {
+export function loadErrorsIn(gradebook: Gradebook, project: GradedProject): readonly StudentError[] {
   return scoresIn(gradebook, project).flatMap(({ student, best }) => {
     const error = loadErrorIn(best?.verdict.tests ?? [])
     return error === undefined ? [] : [{ student, error }]
+  })
+}
+
+/** Finds the students whose code throws or does not return in a required test, each with the first such failure. */
+export function crashesIn(gradebook: Gradebook, project: GradedProject): readonly StudentError[] {
+  return scoresIn(gradebook, project).flatMap(({ student, best }) => {
+    const tests = best?.verdict.tests ?? []
+    if (loadErrorIn(tests) !== undefined) return []
+
+    const crashed = requiredCausesOf(tests).find(([first]) => isCrash(first))?.[0]
+    return crashed ? [{ student, error: `${crashed.blame?.crash ?? ""} (test ${crashed.id})` }] : []
   })
 }

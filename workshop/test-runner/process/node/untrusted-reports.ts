@@ -12,8 +12,8 @@ const integer = z.int().exactOptional()
 const names = z.array(z.string())
 const location = z.object({ file: z.string(), line: integer }).exactOptional()
 
-/** A submission is bundled without probes. */
-const noProbes = z.tuple([])
+/** Grading uses probes only to find the line of a loop, and has no use for the list of those that ran. */
+const noProbes = z.array(z.int()).transform(() => [])
 
 const failureFields = {
   kind: z.enum(failureKinds),

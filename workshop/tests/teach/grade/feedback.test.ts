@@ -3,6 +3,7 @@ import { join } from "node:path"
 import MarkdownIt from "markdown-it"
 import { expect, test } from "vitest"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
+import { crashesIn, obstaclesIn } from "../../../teach/grade/out/statistics.ts"
 import { listUpload } from "../../../teach/grade/collect/upload.ts"
 import { toTestRecords } from "../../../teach/grade/run/test-records.ts"
 import { parseStage, stages } from "../../../course/stages.ts"
@@ -60,7 +61,7 @@ test.each([4, 7, 11])("feedback on %i projects begins with one screen that has a
   const overview = overviewIn(feedbackOn(...results))
   const screen = overview.split("\n").slice(0, screenRows).join("\n")
 
-  expect(screen.match(/\brule 1 \(/g)).toHaveLength(size)
+  expect(screen.match(/\brule 1\b/g)).toHaveLength(size)
   expect(screen).not.toMatch(/.{81}/)
 })
 
@@ -74,7 +75,7 @@ test("the first thing to fix is the first on the spec's page, and a broken rule 
     ),
   )
 
-  expect(overviewIn(feedback)).toMatch(/rule 11 \([^]*4e\.1/)
+  expect(overviewIn(feedback)).toMatch(/rule 11\b[^]*4e\.1/)
   expect(feedback.match(/Details ./g)).toEqual(["Details b"])
   expect(feedback).toMatch(/Details b[^]*4e\.3[^]*- 4a\.1 \(rule 15\)/)
 })
@@ -103,7 +104,35 @@ test("each line that throws is reported once, whatever the rule or the project",
     resultOf(5, { id: "5a.1", rule: 1, failure: calledFromProject5 }),
   )
 
-  expect(feedback.match(/Details ./g)).toEqual(["Details a", "Details b"])
+  const details = feedback.replace(overviewIn(feedback), "")
+  expect(details.match(/Details ./g)).toEqual(["Details a", "Details b"])
+})
+
+test.each(["threw", "cpu-timeout"] as const)("code that fails with %s is told its line, and not a rule", (kind) => {
+  const location = { file: "projects/07-leader-election/index.ts", line: 76 }
+  const failure = { ...threw("Details", location), kind }
+  const [, tests] = resultOf(7, { id: "7a.5", rule: 3, failure })
+
+  const { gradebook, row } = gradeTests({ 7: tests })
+  const overview = overviewIn(formatFeedback(gradebook, row))
+
+  expect(overview).toContain(`${formatLocation(location)}: Details`)
+  expect(overview).not.toContain("rule 3")
+  expect(gradebook.projects.flatMap((project) => crashesIn(gradebook, project))).toHaveLength(1)
+  expect(gradebook.projects.flatMap((project) => obstaclesIn(gradebook, project))).toEqual([])
+})
+
+test("a headline is not cut, however many rules keep the score capped", () => {
+  const failed = [1, 5, 8, 14, 16, 17].map((rule, i) => ({
+    id: `7i.${i + 1}`,
+    rule,
+    failure: { kind: "not-written", summary: "" } as const,
+  }))
+  const passed = { id: "7a.1", title: "", rules: [1], points: 100, passed: true }
+
+  const overview = overviewIn(feedbackOn([7, [passed, ...resultOf(7, ...failed)[1]]]))
+
+  expect(overview.replaceAll(/\s+/g, " ")).toContain("(rules 1, 5, 8, 14, 16 and 17).")
 })
 
 test("feedback has none of the instructor's paths", () => {

@@ -8,6 +8,7 @@ import { referenceSubmission } from "../../../teach/grade/run/reference-submissi
 import { openPrivate } from "../../../teach/grade/settings/private.ts"
 import { writeFiles } from "../../../lib/files.ts"
 import { parseStage } from "../../../course/stages.ts"
+import { probeName } from "../../../test-runner/suite/protocol.ts"
 import { parsePs } from "../../../test-runner/timeouts/processes.ts"
 import { NotGraded } from "../../../test-runner/timeouts/watchdog.ts"
 import { expectFailure } from "../../helpers/run-here.ts"
@@ -47,6 +48,22 @@ describe.skipIf(process.platform === "win32")("grading", () => {
   test("code that sleeps forever fails its own tests", async () => {
     const sleepForever = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"
     expect(await failureKinds(sleepForever)).toEqual(["cpu-timeout", undefined])
+  })
+
+  test("an infinite loop is reported with its line", async () => {
+    const submission = submissionThatRuns("for (let i = 0; i < 1; ) {}")
+    const line =
+      String(submission.get(index))
+        .split("\n")
+        .findIndex((text) => text.startsWith("for (let")) + 1
+
+    const tests = await makeGrader({ config }).grade(stage, submission, onlyTests("4a.3", "4a.4"))
+
+    expect(tests.map(({ failure }) => failure?.location)).toEqual([{ file: index, line }, undefined])
+  })
+
+  test("code that ends its loop when it finds probes still fails", async () => {
+    expect(await failureKinds(`while (!globalThis.${probeName});`)).toEqual(["cpu-timeout", undefined])
   })
 
   test("an infinite loop uses up the project's time, so the remaining tests fail", async () => {
