@@ -32,5 +32,8 @@ group("7b", "Starting an election", () => {
 
     7b.7 [rule 5] starting an election does not change the log or commitIndex
       log 1 3 3, commitIndex 2 | electionTimeout | log 1 3 3, commitIndex 2, lastApplied 2
+
+    7b.8 [rule 8] \`campaign\` starts an election on a candidate or a leader too
+      candidate or leader | campaign | candidate, currentTerm 6, leader null, votesGranted n1, RequestVote to n2 n3
   `)
 })

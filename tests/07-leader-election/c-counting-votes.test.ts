@@ -1,8 +1,11 @@
 // Tests of how a candidate counts its votes, and becomes the leader.
 // A row is: a server | an event | what must be true afterwards. By default, the server is n1 of three, a follower in
 // term 5, and a message comes from n2. `tests/support/tables/rows.ts` explains the words.
-import { group } from "#suite"
-import { rows } from "./support/project.ts"
+import { assertEqual, group, test } from "#suite"
+import { formatNode } from "../support/raft/format.ts"
+import { stepWithOtherFeature } from "../support/raft/other-feature.ts"
+import { serverOf } from "../support/tables/notation.ts"
+import { project, rows } from "./support/project.ts"
 
 /** A cluster in the middle of a membership change (joint consensus), in which n4 and n5 replace n2 and n3. */
 const joint = "voters n1 n4 n5, oldVoters n1 n2 n3"
@@ -64,4 +67,15 @@ group("7c", "Counting the votes", () => {
       candidate, log 1 2 | voteGranted then success 2 then success 2, from n3 | commitIndex 0
       candidate, log 1 2 | voteGranted then propose then success 3            | commitIndex 3
   `)
+
+  test("7c.13", "a candidate with a quorum wins even if no timeout has started its election", { rules: [10] }, () => {
+    const node = serverOf("servers 1")
+    const change = project.campaign(node)
+
+    const after = stepWithOtherFeature(project, "election", node, { event: { type: "takeOver" }, handle: () => change })
+    if (!after) return
+
+    const what = "another feature calls `campaign` for an event of its own, as in project 11"
+    assertEqual(after.role, "leader", `${formatNode(node)}\n${what}\nthe role afterwards`)
+  })
 })

@@ -2,12 +2,10 @@
  * The tests call project 7 through `project`, which checks the type of every result. This file also has two helpers for
  * those tests.
  */
-import { TestFailure, assertTrue, returns, subject } from "#suite"
-import type { Effect, Envelope, Feature, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { compose } from "../../../projects/03-planning/given/kernel.ts"
-import type { ElectionEvent, Project } from "../../../projects/07-leader-election/contract.ts"
-import { toTestFailure } from "../../../workshop/test-runner/suite/failure.ts"
-import { loadedExports } from "../../../workshop/test-runner/suite/load-project.ts"
+import { assertTrue, returns, subject } from "#suite"
+import type { Envelope, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Project } from "../../../projects/07-leader-election/contract.ts"
+import { stepWithOtherFeature } from "../../support/raft/other-feature.ts"
 import type { Cluster } from "../../support/simulated-cluster/stepped-cluster.ts"
 import { rowCheckerFor, rowTestsFor } from "../../support/tables/rows.ts"
 import { recorded } from "../../support/raft/recording.ts"
@@ -45,20 +43,12 @@ export function elect(cluster: Cluster, id: string, { tries = 1 } = {}): void {
  * Always false for a program written in another language, which has no features to compose.
  */
 export function handledWithElection(node: RaftNode, message: Envelope): boolean {
-  const loaded = loadedExports()
-  if (loaded instanceof TestFailure || loaded["election"] === undefined) return false
-
   let isHandled = false
   const handle = () => {
     isHandled = true
     return undefined
   }
-  const other: Feature<RaftNode, Envelope, Effect> = { name: "other", handlers: { [message.type]: handle } }
 
-  try {
-    compose<RaftNode, Effect, [ElectionEvent, Envelope]>(project.election, other)(node, message)
-  } catch (error) {
-    throw toTestFailure(error, "election")
-  }
+  stepWithOtherFeature(project, "election", node, { event: message, handle })
   return isHandled
 }

@@ -1,6 +1,6 @@
 /** Formats servers, logs and events for failure messages. */
 import type { Json, Log, Message, RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { showOnOneLine } from "#suite"
+import { isEqual, showOnOneLine } from "#suite"
 import { server } from "./build.ts"
 import { abridged, formatBriefly } from "./changes.ts"
 import { termsOf } from "../reference.ts"
@@ -84,6 +84,9 @@ export function formatEvent(event: RaftEvent): string {
   }
 }
 
+/** `votesGranted` is a set, so its order must not matter in a comparison. */
+export const withSortedVotes = (node: RaftNode): RaftNode => ({ ...node, votesGranted: node.votesGranted.toSorted() })
+
 /** Returns only the fields in which two states differ, to keep failure messages short. */
 export function differing(
   got: RaftNode,
@@ -91,9 +94,11 @@ export function differing(
   ignored: readonly string[] = [],
 ): { readonly got: Partial<RaftNode>; readonly expected: Partial<RaftNode> } {
   const fields = Object.keys(server("n1")) as readonly (keyof RaftNode)[]
+  const sortedGot = withSortedVotes(got)
+  const sortedExpected = withSortedVotes(expected)
   const different = fields
     .filter((name) => !ignored.includes(name))
-    .filter((name) => JSON.stringify(got[name]) !== JSON.stringify(expected[name]))
+    .filter((name) => !isEqual(sortedGot[name], sortedExpected[name]))
 
   const pickDifferent = (node: RaftNode): Partial<RaftNode> =>
     Object.fromEntries(different.map((name) => [name, node[name]]))
