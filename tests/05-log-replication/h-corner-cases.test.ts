@@ -192,4 +192,10 @@ group("5h", "Corner cases", () => {
       )
     }
   })
+
+  rows(`
+    5h.20 [rules 1, 10, 11] a server that leads for the second time does not rely on what its followers confirmed the first time
+      leader, log 1 2 5 | success 3 then lead then success 2 | matchIndex n2=2 n3=0
+      leader, log 1 2 5 | success 3 then lead then ${"success false then heartbeatTimeout then ".repeat(5)}answered heartbeat | entry 1 to n2
+  `)
 })
