@@ -55,6 +55,7 @@ export const programInvariants: Invariants = {
     reportedInvariant(voteNeverForgotten),
     invariant("Committed entries stay in the log (section 5.3)", ({ before, after }) => lostEntry(before, after)),
     invariant("The terms in a log never go down (section 5.3)", ({ before, after }) => fallingTerm(before, after)),
+    invariant("A server's term is never behind its log (Figure 2)", ({ after }) => termBehindLog(after)),
     invariant("Entries after a snapshot stay unless they conflict with it (Figure 13)", ({ before, after }) =>
       wrongEntriesAfterSnapshot(before, after),
     ),
@@ -192,6 +193,15 @@ function fallingTerm(before: RaftNode, after: RaftNode): string | null {
     if (term < previous) return `${id}'s entry ${index} is from term ${term}, but follows one from term ${previous}`
   }
   return null
+}
+
+/**
+ * Finds a server that has saved an entry, but not the term in which it got that entry. After a restart, it would let an
+ * older leader overwrite an entry that it has confirmed.
+ */
+function termBehindLog({ id, log, currentTerm }: RaftNode): string | null {
+  const lastTerm = log.entries.at(-1)?.term ?? currentTerm
+  return lastTerm > currentTerm ? `${id} is in term ${currentTerm}, but has an entry from term ${lastTerm}` : null
 }
 
 /**
