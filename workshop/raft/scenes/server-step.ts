@@ -54,9 +54,13 @@ export interface ServerStep extends Omit<StepObservation, "event"> {
   /** The index at which `removed` and `added` begin. */
   readonly firstChanged: Index
   /** The entries that have left its log (other than for a snapshot), come into it, and been committed. */
-  readonly removed: readonly Entry[]
-  readonly added: readonly Entry[]
-  readonly committed: readonly Entry[]
+  readonly removed: readonly EntryWithIndex[]
+  readonly added: readonly EntryWithIndex[]
+  readonly committed: readonly EntryWithIndex[]
+}
+
+export interface EntryWithIndex extends Entry {
+  readonly index: Index
 }
 
 export function analyzeStep(observation: StepObservation): ServerStep {
@@ -115,6 +119,12 @@ function firstChangedIndex({ log: old }: RaftNode, { log }: RaftNode): Index {
 }
 
 /** Those of the entries from `first` to `last` that the server's log has. */
-export function entriesBetween({ log: { base, entries } }: RaftNode, first: Index, last: Index): readonly Entry[] {
-  return entries.slice(Math.max(0, first - base.index - 1), Math.max(0, last - base.index))
+export function entriesBetween(
+  { log: { base, entries } }: RaftNode,
+  first: Index,
+  last: Index,
+): readonly EntryWithIndex[] {
+  const start = Math.max(0, first - base.index - 1)
+  const chosen = entries.slice(start, Math.max(0, last - base.index))
+  return chosen.map((entry, i) => ({ ...entry, index: base.index + start + i + 1 }))
 }

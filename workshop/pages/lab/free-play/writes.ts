@@ -1,9 +1,9 @@
 /** What has become of the commands that the client has written. */
-import type { Entry, Index } from "../../../../projects/03-planning/contract.ts"
 import { isSame } from "../../../lib/is-same.ts"
-import { entryAt, lastIndex, type ClusterState } from "../../../raft/scenes/replay.ts"
+import { entryAt, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { requestOf } from "../../../raft/scenes/scene-action.ts"
 import { commandName } from "../../../raft/scenes/scene.ts"
+import type { EntryWithIndex } from "../../../raft/scenes/server-step.ts"
 import { serverStepAt } from "../trace/step.ts"
 
 export interface Write {
@@ -21,7 +21,7 @@ export function writesIn(states: readonly ClusterState[]): readonly Write[] {
     if (action?.type !== "propose" || requestOf(action) !== null || !step) return []
 
     const entry = step.added.at(-1)
-    const status = entry ? statusOf(entry, lastIndex(step.after.log), states.slice(at)) : "refused"
+    const status = entry ? statusOf(entry, states.slice(at)) : "refused"
     return [{ command: commandName(action.command), at, server: action.server, status }]
   })
 }
@@ -29,7 +29,7 @@ export function writesIn(states: readonly ClusterState[]): readonly Write[] {
 export const hasWrittenToLeader = (states: readonly ClusterState[]): boolean =>
   states.some(({ action }, at) => action?.type === "propose" && serverStepAt(states, at)?.before.role === "leader")
 
-function statusOf(entry: Entry, index: Index, since: readonly ClusterState[]): Write["status"] {
+function statusOf({ index, ...entry }: EntryWithIndex, since: readonly ClusterState[]): Write["status"] {
   const isCommitted = since.some(({ stepRecord }) => {
     const node = stepRecord?.after
     return node && node.commitIndex >= index && isSame(entryAt(node.log, index), entry)

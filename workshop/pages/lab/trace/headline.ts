@@ -1,4 +1,5 @@
 /** Says in one sentence what has happened in a step. It reports what the Raft did, whether or not that was right. */
+import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../../projects/08-testing/contract.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { choiceIn } from "../../../raft/program/program-node.ts"
@@ -7,7 +8,7 @@ import { serverOf, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { requestOf, type OutageAction } from "../../../raft/scenes/scene-action.ts"
 import { isProgramMessage, isYes, messageName, type AnyMessage } from "../../../raft/scenes/scene.ts"
 import { isOutage } from "../../../raft/scenes/outages.ts"
-import { formatEntries, nameCommand, serverStepAt } from "./step.ts"
+import { formatEntries, nameCommand, nodesAround, serverStepAt } from "./step.ts"
 import type { ServerStep } from "../../../raft/scenes/server-step.ts"
 
 export function describeStep(states: readonly ClusterState[], at: number): string {
@@ -26,7 +27,7 @@ export function describeStep(states: readonly ClusterState[], at: number): strin
   if (!step) return `${serverOf(action)} fails to handle ${"message" in action ? "the message" : "the event"}.`
   if (action.type === "crash") return `${action.server} crashes and restarts.`
 
-  const clauses = [...changeClauses(step), ...stepRecord.reads.map(describeRead)]
+  const clauses = [...changeClauses(step, nodesAround(states, at)), ...stepRecord.reads.map(describeRead)]
   return `${step.after.id} ${clauses.length > 0 ? formatList(clauses) : describeUneventful(action, step)}.`
 }
 
@@ -54,7 +55,7 @@ function describeOutage({ type, server }: OutageAction): string {
 }
 
 /** What the step has changed, and how the server has replied. Each clause has the server as its subject. */
-function changeClauses(step: ServerStep): readonly string[] {
+function changeClauses(step: ServerStep, nodes: readonly RaftNode[]): readonly string[] {
   const { before, after, received, accepts, removed, added, committed } = step
   const clauses: string[] = []
 
@@ -72,14 +73,15 @@ function changeClauses(step: ServerStep): readonly string[] {
   if (after.log.base.index > before.log.base.index) {
     clauses.push(`${received ? "installs" : "takes"} a snapshot up to entry ${after.log.base.index}`)
   } else if (removed.length > 0) {
-    const old = formatEntries(removed)
-    clauses.push(added.length > 0 ? `replaces ${old} with ${formatEntries(added)}` : `removes ${old}`)
+    const old = formatEntries(removed, nodes)
+    clauses.push(added.length > 0 ? `replaces ${old} with ${formatEntries(added, nodes)}` : `removes ${old}`)
   } else if (added.length > 0) {
+    // An entry that is new cannot be mistaken for another, and the reader has yet to learn its command.
     const isCopy = received?.type === "AppendEntries"
-    clauses.push(isCopy ? `stores ${formatEntries(added)}` : `appends ${formatEntries(added)} to its log`)
+    clauses.push(isCopy ? `stores ${formatEntries(added, nodes)}` : `appends ${formatEntries(added, [])} to its log`)
   }
 
-  if (committed.length > 0) clauses.push(`commits ${formatEntries(committed)}`)
+  if (committed.length > 0) clauses.push(`commits ${formatEntries(committed, nodes)}`)
   return clauses
 }
 

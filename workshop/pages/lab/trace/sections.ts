@@ -2,13 +2,13 @@
  * Divides a run into sections, each of which the trace shows on one line. A section ends when something has been
  * achieved, such as an election or a commit, or when something has been done to the cluster.
  */
-import type { Entry } from "../../../../projects/03-planning/contract.ts"
+import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { isOutage } from "../../../raft/scenes/outages.ts"
 import type { ClusterState } from "../../../raft/scenes/replay.ts"
 import { describeStep } from "./headline.ts"
-import { formatEntries, serverStepAt } from "./step.ts"
-import type { ServerStep } from "../../../raft/scenes/server-step.ts"
+import { formatEntries, nodesAround, serverStepAt } from "./step.ts"
+import type { EntryWithIndex, ServerStep } from "../../../raft/scenes/server-step.ts"
 
 /** The steps from `first` to `last`. */
 export interface Section {
@@ -70,19 +70,20 @@ export function describeSection(states: readonly ClusterState[], { first, last }
   const steps = Array.from({ length: lastInSummary - first + 1 }, (_, i) => serverStepAt(states, first + i))
   const taken = steps.filter((step) => step !== undefined)
 
+  const nodes = nodesAround(states, first, last)
   const ending = serverStepAt(states, last)
   const winner = ending?.roleChange === "won" ? ending.after.id : undefined
   const sentences = [
     ...describeStepDowns(taken),
-    ...describeLosses(taken),
-    ...describeCopies(taken),
+    ...describeLosses(taken, nodes),
+    ...describeCopies(taken, nodes),
     ...describeElections(taken, winner),
   ]
     .toSorted((a, b) => taken.indexOf(a.since) - taken.indexOf(b.since))
     .map(({ text }) => text)
   if (endsInMilestone) sentences.push(describeStep(states, last))
 
-  return sentences.length > 0 ? sentences.join(" ") : describeQuietSteps(taken)
+  return sentences.length > 0 ? sentences.join(" ") : describeQuietSteps(taken, nodes)
 }
 
 const unique = (ids: readonly string[]): readonly string[] => [...new Set(ids)]
@@ -110,36 +111,36 @@ function describeStepDowns(steps: readonly ServerStep[]): readonly Sentence[] {
   return deposed.map((step) => ({ text: `${step.after.id} steps down.`, since: step }))
 }
 
-function describeLosses(steps: readonly ServerStep[]): readonly Sentence[] {
+function describeLosses(steps: readonly ServerStep[], nodes: readonly RaftNode[]): readonly Sentence[] {
   const losses = steps.filter(({ removed }) => removed.length > 0)
-  return losses.map((step) => ({ text: `${step.after.id} loses ${formatEntries(step.removed)}.`, since: step }))
+  return losses.map((step) => ({ text: `${step.after.id} loses ${formatEntries(step.removed, nodes)}.`, since: step }))
 }
 
-function describeCopies(steps: readonly ServerStep[]): readonly Sentence[] {
+function describeCopies(steps: readonly ServerStep[], nodes: readonly RaftNode[]): readonly Sentence[] {
   const copies = steps.filter(({ received, added }) => received !== null && added.length > 0)
   const leaders = unique(copies.map(({ received }) => received?.from ?? ""))
 
   return leaders.flatMap((leader) => {
     const own = copies.filter(({ received }) => received?.from === leader)
     const [since] = own
-    const entries = formatEntries(distinct(own.flatMap(({ added }) => added)))
+    const entries = formatEntries(distinct(own.flatMap(({ added }) => added)), nodes)
     const followers = formatList(unique(own.map(({ after }) => after.id)))
     return since ? [{ text: `${leader} copies ${entries} to ${followers}.`, since }] : []
   })
 }
 
-const distinct = (entries: readonly Entry[]): readonly Entry[] => [
+const distinct = (entries: readonly EntryWithIndex[]): readonly EntryWithIndex[] => [
   ...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values(),
 ]
 
 /** Describes steps in which no role and no log has changed. */
-function describeQuietSteps(steps: readonly ServerStep[]): string {
+function describeQuietSteps(steps: readonly ServerStep[], nodes: readonly RaftNode[]): string {
   const serversThat = (did: (step: ServerStep) => boolean) => unique(steps.filter(did).map(({ after }) => after.id))
 
   const informed = serversThat(({ committed }) => committed.length > 0)
   if (informed.length > 0) {
     const entries = distinct(steps.flatMap(({ committed }) => committed))
-    const news = `${formatEntries(entries)} ${entries.length > 1 ? "are" : "is"} committed`
+    const news = `${formatEntries(entries, nodes)} ${entries.length > 1 ? "are" : "is"} committed`
     return `${formatList(informed)} ${informed.length > 1 ? "learn" : "learns"} that ${news}.`
   }
 

@@ -1,10 +1,11 @@
 /** Finds the step that a server took at a position of a replay, and names its entries and messages. */
-import type { Entry, Json } from "../../../../projects/03-planning/contract.ts"
+import type { Json, RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { isSame } from "../../../lib/is-same.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { deliveredMessage, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { truncate } from "../../shared/board/draw-row.ts"
-import { analyzeStep, type ServerStep } from "../../../raft/scenes/server-step.ts"
+import { nameIfAmbiguous, shownEntry } from "../../shared/board/row.ts"
+import { analyzeStep, type EntryWithIndex, type ServerStep } from "../../../raft/scenes/server-step.ts"
 
 /** Every part of the page asks for every step, and comparing two long logs is slow. */
 const known = new WeakMap<ClusterState, ServerStep | undefined>()
@@ -50,11 +51,22 @@ export function nameCommand(command: Json): string {
   return isPlain ? command : truncate(JSON.stringify(command), maxCommandLength)
 }
 
-/** Names entries by their commands, as in "x=1 and x=2", or counts them if there are many or some are alike. */
-export function formatEntries(entries: readonly Entry[]): string {
-  const names = entries.map(({ command }) => nameCommand(command))
-  const areDistinct = new Set(names).size === names.length
-  return areDistinct && names.length <= maxNamedEntries ? formatList(names) : `${entries.length} entries`
+/**
+ * Names entries by their commands, as in "x=1 and x=2", or counts them if there are many or some are alike.
+ * @param nodes  the servers whose entries these must not be confused with
+ */
+export function formatEntries(entries: readonly EntryWithIndex[], nodes: readonly RaftNode[]): string {
+  const commands = new Set(entries.map(({ command }) => nameCommand(command)))
+  if (commands.size < entries.length || entries.length > maxNamedEntries) return `${entries.length} entries`
+
+  return formatList(
+    entries.map((entry) => nameIfAmbiguous(nodes, entry.index, shownEntry(entry)) ?? nameCommand(entry.command)),
+  )
+}
+
+/** The servers as they are before the steps from `first` to `last`, and as they are after them. */
+export function nodesAround(states: readonly ClusterState[], first: number, last = first): readonly RaftNode[] {
+  return [states[first - 1], states[last]].flatMap((state) => state?.nodes ?? [])
 }
 
 /** The step that has sent the message which step `at` delivers or loses. It is `null` if a test has invented that. */

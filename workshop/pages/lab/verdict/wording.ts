@@ -5,8 +5,9 @@ import { freshReads } from "../../../raft/scenes/reads.ts"
 import { serverOf, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { expectedReply } from "../../../raft/scenes/replies.ts"
 import { countedCopies, highlightsAt } from "../../shared/board/highlights.ts"
+import { nameIfAmbiguous, type ShownEntry } from "../../shared/board/row.ts"
 import type { Citation } from "../trace/reasons.ts"
-import { formatEntries, serverStepAt } from "../trace/step.ts"
+import { formatEntries, nodesAround, serverStepAt } from "../trace/step.ts"
 import { stepErrors, type Mistake, type ViolationAt } from "./findings.ts"
 import { entriesBetween, type ServerStep } from "../../../raft/scenes/server-step.ts"
 
@@ -47,8 +48,8 @@ const wrongAnswer: Clause = ({ before, received, accepts }) => {
     : "refuses a message that matches its log"
 }
 
-const needlessRemoval: Clause = ({ removed }) =>
-  removed.length > 0 && `removes ${formatEntries(removed)}, although nothing conflicts`
+const needlessRemoval: Clause = ({ before, removed }) =>
+  removed.length > 0 && `removes ${formatEntries(removed, [before])}, although nothing conflicts`
 
 const wrongLog: Clause = (_step, { got }) => /^(a log|an empty log|entry)/.test(got) && "ends up with the wrong log"
 
@@ -64,7 +65,7 @@ const wrongCommit =
     if (!(after.commitIndex > allowed)) return false
 
     const entries = entriesBetween(after, allowed + 1, after.commitIndex)
-    return `commits ${entries.length > 0 ? formatEntries(entries) : `up to entry ${after.commitIndex}`} ${why}`
+    return `commits ${entries.length > 0 ? formatEntries(entries, [after]) : `up to entry ${after.commitIndex}`} ${why}`
   }
 
 const staleMessage: Clause = ({ received }) => {
@@ -162,19 +163,16 @@ export function describeViolation(states: readonly ClusterState[], violation: Vi
   const { target, index, missing } = first ?? {}
   if (index === undefined) return `“${property}” does not hold.`
 
-  // A command that was sent twice doesn't identify an entry.
-  const commands = states.slice(0, at).flatMap(({ action }) => (action?.type === "propose" ? [action.command] : []))
-  const name = (label: string | undefined) =>
-    commands.filter((command) => command === label).length > 1 ? `entry ${index}` : label
+  const name = (entry: ShownEntry = {}) => nameIfAmbiguous(nodesAround(states, at), index, entry) ?? entry.label
 
   const sentences: Readonly<Record<string, string>> = {
-    "Leader Append-Only": `The leader ${target} deletes ${name(missing?.label)}.`,
+    "Leader Append-Only": `The leader ${target} deletes ${name(missing)}.`,
     "Log Matching": `${target} and ${second?.target} share an entry, but differ at index ${index}.`,
-    "Leader Completeness": `${target} leads without ${name(missing?.label)}, which was committed.`,
+    "Leader Completeness": `${target} leads without ${name(missing)}, which was committed.`,
     "State Machine Safety": `Servers apply different entries at index ${index}.`,
-    [freshReads.name]: `${target} answers a read without ${name(missing?.label)}.`,
+    [freshReads.name]: `${target} answers a read without ${name(missing)}.`,
     [countedCopies]: second
-      ? `${target} wrongly believes that ${second.target} has ${name(second.missing?.label)}.`
+      ? `${target} wrongly believes that ${second.target} has ${name(second.missing)}.`
       : `${target}'s matchIndex points beyond its own log.`,
   }
   return sentences[property] ?? `“${property}” does not hold.`

@@ -4,7 +4,7 @@
 import type { Entry, Index, RaftNode, Term } from "../../../../projects/03-planning/contract.ts"
 import { freshReads } from "../../../raft/scenes/reads.ts"
 import { entryAt, firstViolation, lastIndex, violationOf, type ClusterState } from "../../../raft/scenes/replay.ts"
-import { labelOf, shownEntry, type Highlight } from "./row.ts"
+import { labelOf, nameIfAmbiguous, shownEntry, type Highlight } from "./row.ts"
 import { isSame } from "../../../lib/is-same.ts"
 
 interface IndexedEntry {
@@ -49,7 +49,7 @@ export function highlightMissingEntry(
   status = "committed",
 ): readonly Highlight[] {
   const { index, entry } = lost
-  const label = labelOf(entry)
+  const label = nameIfAmbiguous(nodes, index, shownEntry(entry)) ?? labelOf(entry)
 
   const holders = nodes.filter((node) => node.id !== server && hasEntry(node, lost))
   const committer = holders.find(({ commitIndex }) => commitIndex >= index)
@@ -157,7 +157,7 @@ const findDeletedEntry: HighlightFinder = (states) => {
   if (!after || !before) return undefined
 
   const deleted = indexedEntries(before).find((entry) => entry.index > after.log.base.index && !hasEntry(after, entry))
-  return deleted && highlightMissingEntry([], after.id, deleted, "has deleted")
+  return deleted && highlightMissingEntry([before], after.id, deleted, "has deleted")
 }
 
 /** Two logs that differ at or before an index where their terms agree. */

@@ -93,6 +93,22 @@ export function labelOf({ command }: Entry): string {
   return Array.isArray(command.oldVoters) && command.oldVoters.length > 0 ? "both" : "new"
 }
 
+/**
+ * Names an entry by its index and term if these servers have another entry with the same label, such as a second no-op
+ * entry or a command that was sent twice. Returns `undefined` if the label is enough.
+ */
+export function nameIfAmbiguous(
+  nodes: readonly RaftNode[],
+  index: Index,
+  { label, term }: ShownEntry,
+): string | undefined {
+  const hasNamesake = ({ log }: RaftNode): boolean =>
+    log.entries.some(
+      (entry, i) => labelOf(entry) === label && (log.base.index + i + 1 !== index || entry.term !== term),
+    )
+  return nodes.some(hasNamesake) ? `entry ${index} of term ${term}` : undefined
+}
+
 function roleOf({ id, role, currentTerm, voters, oldVoters }: RaftNode, nodes: readonly RaftNode[]): string {
   const leaders = nodes.filter((node) => node.role === "leader")
   if (role === "leader") {

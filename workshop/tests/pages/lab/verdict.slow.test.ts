@@ -70,12 +70,12 @@ test.each([
   expect(mistake.broken.functionName).toBe(faultyFunction)
 })
 
-test("if the client has sent a command twice, its entry is named by its index", async () => {
+test("if the client has sent a command twice, its entry is named by its index and term", async () => {
   const raft = await loadBug("log-conflict-keeps-tail")
   const { states } = new Run(raft, 3).act("t2 V23 v32 A21 t1 p2 p2 p2 V13 v31 p1 A13 r1 A12 a21 t3 V32 v23")
 
   const violation = findingsIn(states).violation ?? expect.fail()
-  expect(describeViolation(states, violation)).toContain("entry 2")
+  expect(describeViolation(states, violation)).toContain("entry 2 of term 2")
   expect(explainStep(states, 15).headline).toContain("2 entries")
 })
 
