@@ -57,6 +57,8 @@ const note = z.object({
   ask: z.optional(z.boolean()),
   /** The servers that are isolated in the steps before this note. */
   away: z.optional(z.array(z.string())),
+  /** If the recorded run failed here without violating a property, as when it was stuck: how, in one sentence. */
+  failure: z.optional(z.string()),
 })
 
 export interface Note extends z.infer<typeof note> {

@@ -1,12 +1,13 @@
 /** Runs and prints the checklist with which `search` and `simulate` begin for a Raft behind `--program`. */
-import type { Schedule } from "../../../../projects/08-testing/contract.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, icon, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
 import type { TestingWithInvariants } from "../../../raft/invariants/with-invariants.ts"
-import { isFailure } from "../../../raft/program/checklist/outcome.ts"
+import { isFailure, type NotLive } from "../../../raft/program/checklist/outcome.ts"
+import { describeRound } from "../../../raft/program/checklist/rounds.ts"
 import { runScenario, type ScenarioResult } from "../../../raft/program/checklist/run-scenario.ts"
 import { scenarios, type Scenario } from "../../../raft/program/checklist/scenarios.ts"
 import { saveSchedule } from "../../../raft/scenes/saved-scenes.ts"
+import type { Note } from "../../../raft/scenes/scene.ts"
 import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { kindOf } from "../../../raft/under-test/findings.ts"
 import type { ToolChoice } from "../../../raft/under-test/with-raft.ts"
@@ -88,23 +89,45 @@ function printResult({ id, title }: Scenario, result: ScenarioResult, printing: 
       labelled("expected", expected).forEach(print)
       labelled("got", got).forEach(print)
       print("")
-      print(wrapForTerminal(formatLastActions(printing, schedule)))
+      print(wrapForTerminal(formatRounds(printing, result)))
 
-      const note = `${expected} When this run was recorded, that did not happen. ${got}`
-      saveSchedule(testing, chosen.raft, schedule, options, { name: id, title, note }).forEach(print)
+      const notes = notesFor(result, outcome)
+      saveSchedule(testing, chosen.raft, schedule, options, { name: id, title, notes }).forEach(print)
       return
     }
   }
 }
 
-const shownActions = 6
+/** The most actions that are printed of one round, since a leader may answer every reply with another request. */
+const maxActionsPerRound = 9
 
-/** The end of a schedule's trace, with the table of the logs. The lab has the rest. */
-function formatLastActions({ chosen, testing }: Printing, schedule: Schedule): string {
+/** The trace of each round, without its lost messages, and then the table of the logs. The lab has the rest. */
+function formatRounds({ chosen, testing }: Printing, { schedule, rounds }: ScenarioResult): string {
   const lines = testing.explain(chosen.raft, schedule, []).split("\n")
-  const first = Math.max(1, schedule.actions.length - shownActions + 1)
-  const start = lines.findIndex((line) => line.trimStart().startsWith(`${first}. `))
+  const lineOf = (position: number): number => lines.findIndex((line) => line.trimStart().startsWith(`${position}. `))
 
-  const heading = `The run has been cut to ${count(schedule.actions.length, "action")}, of which these are the last:`
-  return [dim(heading), "", ...lines.slice(start)].join("\n")
+  const paragraphs = rounds.flatMap((round) => {
+    const positions = Array.from({ length: round.last - round.first + 1 }, (_, i) => round.first + i)
+    const shown = positions.filter((position) => schedule.actions[position - 1]?.type !== "drop")
+    if (shown.length === 0) return []
+
+    const trace = shown.slice(0, maxActionsPerRound).map((position) => lines[lineOf(position)])
+    if (shown.length > maxActionsPerRound) trace.push("…")
+    return ["", bold(`${describeRound(round)}:`), ...trace]
+  })
+
+  const heading = `The run has been cut to ${count(schedule.actions.length, "action")}. Lost messages are left out here.`
+  const table = lines.slice(lineOf(schedule.actions.length) + 1)
+  return [dim(heading), ...paragraphs, ...table].join("\n")
+}
+
+/** Points out the rounds in the lab, and says at the last step what should have happened. */
+function notesFor({ schedule, rounds }: ScenarioResult, { expected, got }: NotLive): readonly Note[] {
+  const end = schedule.actions.length
+  const starts = rounds.filter(({ cause, first }) => cause !== null && first < end)
+
+  return [
+    ...starts.map((round) => ({ at: round.first, text: `This is ${describeRound(round)}.` })),
+    { at: end, text: `${expected} When this run was recorded, that did not happen. ${got}`, failure: got },
+  ]
 }

@@ -32,6 +32,7 @@ function runWithoutFaults(
   until: () => boolean,
   propose: (leader: ServerId) => boolean = () => false,
 ): boolean {
+  cluster.watch()
   let timeouts = 0
 
   for (let round = 0; round < maxRounds; round++) {
@@ -57,7 +58,10 @@ const afterAllRounds = `After ${maxRounds} rounds of timers and messages`
 /** Demands that the group agrees on a leader, and returns that server. */
 export function expectLeader(cluster: ScriptedCluster, group: readonly ServerId[]): ServerId {
   const dissenters = (leader: ServerId): readonly ServerId[] =>
-    group.filter((id) => cluster.node(id).currentTerm !== cluster.node(leader).currentTerm)
+    group.filter((id) => {
+      const { role, currentTerm } = cluster.node(id)
+      return role === "candidate" || currentTerm !== cluster.node(leader).currentTerm
+    })
 
   runWithoutFaults(cluster, group, () => {
     const leader = leaderOf(cluster, group)

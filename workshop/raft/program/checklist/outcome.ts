@@ -8,8 +8,14 @@ export type Outcome =
   | { readonly kind: "not reached"; readonly why: string }
   /** A safety property or an invariant is violated. */
   | { readonly kind: "unsafe"; readonly violation: Violation }
-  /** Something that every Raft must do has not happened. `expected` and `got` are sentences. */
-  | { readonly kind: "not live"; readonly expected: string; readonly got: string }
+  | NotLive
+
+/** Something that every Raft must do has not happened. `expected` and `got` are sentences. */
+export interface NotLive {
+  readonly kind: "not live"
+  readonly expected: string
+  readonly got: string
+}
 
 export const isFailure = ({ kind }: Outcome): boolean => kind === "unsafe" || kind === "not live"
 

@@ -3,7 +3,9 @@
 import type { Raft, Schedule } from "../../../../projects/08-testing/contract.ts"
 import type { TestingWithInvariants } from "../../invariants/with-invariants.ts"
 import { ScenarioEnded, type Outcome } from "./outcome.ts"
-import type { Scenario, ScenarioContext } from "./scenarios.ts"
+import type { ScenarioContext } from "./requirements.ts"
+import { lastRounds, type Round } from "./rounds.ts"
+import type { Scenario } from "./scenarios.ts"
 import { ScriptedCluster } from "./scripted-cluster.ts"
 
 export interface ScenarioSetup extends ScenarioContext {
@@ -19,13 +21,9 @@ export interface ScenarioResult {
   readonly schedule: Schedule
   /** What the scenario did, in a few sentences. */
   readonly summary: readonly string[]
+  /** If something has not happened: the parts of the schedule in which it should have. */
+  readonly rounds: readonly Round[]
 }
-
-/**
- * When nothing happens, the schedule ends this many actions for each server after the last change. That is enough to
- * see a few rounds in which the servers get nowhere.
- */
-const idleActionsPerServer = 6
 
 /** @throws AdapterError */
 export function runScenario(scenario: Scenario, setup: ScenarioSetup): ScenarioResult {
@@ -33,8 +31,9 @@ export function runScenario(scenario: Scenario, setup: ScenarioSetup): ScenarioR
   const cluster = new ScriptedCluster(setup.testing, setup.raft, servers)
   const outcome = judge(outcomeOf(scenario, cluster, setup), cluster, setup)
 
-  const lastShown = outcome.kind === "not live" ? cluster.lastChange + idleActionsPerServer * servers : Infinity
-  return { outcome, schedule: { servers, actions: cluster.actions.slice(0, lastShown) }, summary: cluster.summary }
+  const rounds = outcome.kind === "not live" ? lastRounds(cluster.actions, cluster) : []
+  const actions = cluster.actions.slice(0, rounds.at(-1)?.last)
+  return { outcome, schedule: { servers, actions }, summary: cluster.summary, rounds }
 }
 
 function outcomeOf(scenario: Scenario, cluster: ScriptedCluster, context: ScenarioContext): Outcome {

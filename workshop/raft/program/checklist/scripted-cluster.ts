@@ -9,7 +9,7 @@ import type { TestingWithInvariants } from "../../invariants/with-invariants.ts"
 import { isProgramNode, type ProgramNode } from "../program-node.ts"
 import { ScenarioEnded } from "./outcome.ts"
 
-interface Delivery {
+export interface Delivery {
   /** Delivery stops as soon as this holds. */
   readonly until?: () => boolean
   /** Any other message is lost. */
@@ -29,7 +29,7 @@ export class ScriptedCluster {
   readonly actions: Action[] = []
   /** What the scenario has done so far, in a few sentences. */
   readonly summary: string[] = []
-  /** The servers that have reset their election timers. A scenario may clear it. */
+  /** The servers that have reset their election timers since the last call of `watch`. */
   readonly timersReset = new Set<ServerId>()
   /** Whether the network keeps a copy of each message that it delivers. The copies are held back. */
   keepsCopies = false
@@ -38,8 +38,10 @@ export class ScriptedCluster {
   brokenInvariant: Violation | null = null
   /** Whether some reply has not shown its server's real state. */
   hasGaps = false
-  /** The number of actions up to the last one that changed a role, a term, a log or a commit index. */
-  lastChange = 0
+  /** The number of actions before the last call of `watch`. */
+  watchedFrom = 0
+  /** The number of actions up to the last one that changed who leads, a log or a commit index. */
+  lastProgress = 0
 
   readonly #testing: TestingWithInvariants
   readonly #raft: Raft
@@ -53,6 +55,12 @@ export class ScriptedCluster {
     this.#world = testing.begin(raft, servers)
     this.all = this.#world.nodes.map(({ id }) => id)
     this.majority = Math.floor(servers / 2) + 1
+  }
+
+  /** Begins the part of the scenario that the next demand is about. If that is not met, only this part is printed. */
+  watch(): void {
+    this.watchedFrom = this.actions.length
+    this.timersReset.clear()
   }
 
   // What the servers have reported.
@@ -178,13 +186,13 @@ export class ScriptedCluster {
 
   #note({ before, after, effects }: Transition): void {
     if (effects.some(({ type }) => type === "resetElectionTimer")) this.timersReset.add(after.id)
-    if (hasChanged(before, after)) this.lastChange = this.actions.length
+    if (isProgress(before, after)) this.lastProgress = this.actions.length
     this.hasGaps ||= this.node(after.id).isStale
   }
 }
 
-const hasChanged = (before: RaftNode, after: RaftNode): boolean =>
-  before.role !== after.role ||
-  before.currentTerm !== after.currentTerm ||
+/** A new term alone is no progress: in a stuck election, the terms rise for ever. */
+const isProgress = (before: RaftNode, after: RaftNode): boolean =>
+  (before.role === "leader") !== (after.role === "leader") ||
   before.log !== after.log ||
   before.commitIndex !== after.commitIndex

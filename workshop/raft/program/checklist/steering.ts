@@ -7,7 +7,7 @@
 import type { Message, RaftNode, ServerId } from "../../../../projects/03-planning/contract.ts"
 import { count, formatList } from "../../../lib/text/style.ts"
 import { giveUp } from "./outcome.ts"
-import type { ScriptedCluster } from "./scripted-cluster.ts"
+import type { Delivery, ScriptedCluster } from "./scripted-cluster.ts"
 
 const limits = { timeouts: 12, heartbeats: 60, heartbeatsToDepose: 5, proposals: 10 }
 
@@ -24,13 +24,32 @@ export function sendHeartbeats(
   cluster: ScriptedCluster,
   leader: ServerId,
   group: readonly ServerId[],
-  { until = () => false, atMost = limits.heartbeats }: { readonly until?: () => boolean; readonly atMost?: number },
+  { atMost = limits.heartbeats, ...delivery }: Delivery & { readonly atMost?: number },
 ): boolean {
-  for (let sent = 0; !cluster.deliver(group, { until }); sent++) {
+  for (let sent = 0; !cluster.deliver(group, delivery); sent++) {
     if (sent === atMost || !cluster.leads(leader)) return false
     cluster.heartbeat(leader)
   }
   return true
+}
+
+/**
+ * Like `sendHeartbeats`, for one follower, but whatever the leader sends in answer to a reply is lost.
+ * @param atFirst  how many heartbeats are sent before the first reply arrives
+ */
+export function sendOnlyHeartbeats(
+  cluster: ScriptedCluster,
+  leader: ServerId,
+  follower: ServerId,
+  { until, atFirst }: { readonly until: () => boolean; readonly atFirst: number },
+): void {
+  for (let sent = 1; sent <= limits.heartbeats && !until() && cluster.leads(leader); sent++) {
+    cluster.heartbeat(leader)
+    if (sent < atFirst) continue
+
+    const heartbeats = cluster.inFlight()
+    cluster.deliver([leader, follower], { only: (message) => message.to === leader || heartbeats.includes(message) })
+  }
 }
 
 /**
@@ -85,6 +104,12 @@ export function electDespiteRival(cluster: ScriptedCluster): readonly Message[] 
 export function begin(cluster: ScriptedCluster): void {
   elect(cluster, "n1", cluster.all)
   sendHeartbeats(cluster, "n1", cluster.all, { atMost: 2 })
+}
+
+/** Lets a leader copy its no-op entry, if it has one, so that any server of the group can win the next election. */
+export function shareLog(cluster: ScriptedCluster, leader: ServerId, group: readonly ServerId[]): void {
+  const lengthOf = (id: ServerId): number => cluster.node(id).log.entries.length
+  sendHeartbeats(cluster, leader, group, { until: () => group.every((id) => lengthOf(id) === lengthOf(leader)) })
 }
 
 /** Lets a former leader send heartbeats to servers in a newer term, whose refusals make most designs step down. */
