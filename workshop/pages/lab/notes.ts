@@ -58,6 +58,10 @@ export function cutOffByNotes({ states, notes }: Quiz, at: number): readonly Ser
   return nextNote.away.filter((id) => !messages.some(({ from, to }) => id === from || id === to))
 }
 
+/** The note with which a failed scenario of the checklist ends, if the scene is one. */
+export const failureNoteIn = (notes: readonly Note[]): Note | undefined =>
+  notes.find(({ failure }) => failure !== undefined)
+
 const replicationProject = 5
 
 /**

@@ -9,7 +9,7 @@ import type { SearchResult } from "../../../raft/scenes/search-again.ts"
 import { messageOf } from "../../shared/page/common.ts"
 import { nextAction } from "../free-play/scheduler.ts"
 import type { LabData } from "../lab-files.ts"
-import { questionAt } from "../notes.ts"
+import { failureNoteIn, questionAt } from "../notes.ts"
 import { firstDifference } from "../replay-difference.ts"
 import { isError } from "../verdict/findings.ts"
 import { emptyReplay, fetchReplay, fetchSearch, fetchTestRun, type FetchedReplay } from "./fetch-replay.ts"
@@ -79,7 +79,7 @@ export class LabSession {
   }
 
   /**
-   * Opens a scene at its first note, or else at its mistake. Free play starts running.
+   * Opens a scene at its recorded failure, or else at its first note or its mistake. Free play starts running.
    * @param at  another step to open it at
    */
   async open(scene: Scene, raft = scene.raft, at?: number): Promise<void> {
@@ -117,8 +117,9 @@ export class LabSession {
 
   #openingStep(): number {
     const { replay, departure } = this.#state
-    const [firstNote] = notesOf(this.#state)
-    return firstNote?.at ?? firstWrongStep(replay)?.at ?? departure ?? Infinity
+    const notes = notesOf(this.#state)
+    const note = failureNoteIn(notes) ?? notes[0]
+    return note?.at ?? firstWrongStep(replay)?.at ?? departure ?? Infinity
   }
 
   /** Fetches the run. If that fails, the page keeps the last one, and says why. */

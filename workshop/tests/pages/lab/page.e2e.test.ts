@@ -321,7 +321,7 @@ browserTest("a visitor goes from scene to scene, in the theme that they have cho
   await page.setViewportSize(laptop)
   await page.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
   await card(page, "bad", /Fresh Reads.*n1.*x=2/)
-  expect(await page.locator(".verdict-card.doubtful").count(), "no step is blamed").toBe(1)
+  expect(await page.locator(".verdict-card").count(), "no step is blamed").toBe(1)
 
   await page.locator("#open-scenes").click()
   await page.getByRole("link", { name: "From three servers to five" }).click()
@@ -371,4 +371,6 @@ browserTest("a scenario in which a Raft gets stuck opens at what should have hap
 
   const page = await open(await startLab("commit-and-apply", "--program", program, "--milestone", "3"))
   await waitForText(page, /should store and commit x=1/)
+  expect(await page.locator("#verdict .verdict-card.bad").count()).toBe(1)
+  expect(await page.locator("#verdict .verdict-card.good").count()).toBe(0)
 })

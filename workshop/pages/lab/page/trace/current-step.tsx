@@ -2,6 +2,7 @@
 import { formatList } from "../../../../lib/text/list.ts"
 import { figure3Descriptions } from "../../../../raft/invariants/safety-properties.ts"
 import type { BrokenRule } from "../../../../raft/invariants/rule-checker.ts"
+import { isProgramNode } from "../../../../raft/program/program-node.ts"
 import { projectFileName } from "../../../../raft/scenes/project-file.ts"
 import { freshReads } from "../../../../raft/scenes/reads.ts"
 import { deliveredMessage } from "../../../../raft/scenes/replay.ts"
@@ -210,13 +211,16 @@ function ViolationDetails({ view, session, violation }: LabProps & { readonly vi
 }
 
 function describeWhyUnknown({ now }: LabView, checksRules: boolean): string {
+  const where = "The mistake may be in this step or in any earlier one."
+  if (now.nodes.some(isProgramNode)) return where
+
   let why = "No step breaks a rule that the lab can check"
   if (!now.nodes.every(followsFigure2)) {
     why = "The lab knows only the rules of projects 4 to 7, and this Raft has others"
   } else if (!checksRules) {
     why = "This kit doesn't have the suites, with which the lab compares each step"
   }
-  return `${why}. The mistake may be in this step or in any earlier one.`
+  return `${why}. ${where}`
 }
 
 function FailureDetails({ view, session, failure }: LabProps & { readonly failure: TestRunFailure }) {
