@@ -26,6 +26,17 @@ const untestedWithoutField = [
   { field: "base", description: "snapshots" },
 ] as const
 
+/**
+ * The parts of docs/reference/raft-on-one-page.md that no check demands, because an adapter does not show them, or
+ * because correct Rafts differ in them. Every other rule on that page is checked.
+ */
+const uncheckedRules = [
+  "the election timer: that its timeout is random, that it is reset when an election starts or a leader steps down, and that a reply or a newer term does not reset it",
+  "saving: that a server saves before it sends, and saves a term in which it has neither voted nor stored an entry",
+  "speed: that a leader sends at once when it is elected or refused, appends a no-op entry, or handles a reply that comes after its next request",
+  "rules that a design can break without harm: those on `nextIndex` and `matchIndex`, never lowering `commitIndex`, answering a stale request, and checking the log for a heartbeat. Only the harm is looked for",
+]
+
 const neverTested =
   "your own timers, network, files, state machine and replies to clients; reads; commands sent to followers; membership changes; a crash in the middle of a call"
 
@@ -86,7 +97,12 @@ export class Coverage {
       )
     }
 
-    const untested = [...this.#untestedSituations(assumptions), ...this.#untestedFeatures(), neverTested]
+    const untested = [
+      ...this.#untestedSituations(assumptions),
+      ...this.#untestedFeatures(),
+      ...uncheckedRules,
+      neverTested,
+    ]
     return { tested: tested.join(", "), untested, warnings }
   }
 

@@ -1,6 +1,8 @@
 /** Tests that the checklist is fair and sharp, and that a milestone's exit code says whether it is reached. */
 import { expect, onTestFinished, test } from "vitest"
 import { explainStep } from "../../../pages/lab/trace/explanation.ts"
+import { findingsIn } from "../../../pages/lab/verdict/findings.ts"
+import { describeViolation } from "../../../pages/lab/verdict/wording.ts"
 import { scenarios } from "../../../raft/program/checklist/scenarios.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"
@@ -10,7 +12,15 @@ import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { exitCodes, expectUsageError } from "../../helpers/run-here.ts"
 import { unwrap } from "../../helpers/text.ts"
 import { runWithProgram } from "./adapters.ts"
-import { answerWith, correctDesigns, countsOldReply, followersNeverCommit, mistakes } from "./designs.ts"
+import {
+  answerWith,
+  commitsOldEntry,
+  correctDesigns,
+  countsOldReply,
+  demandsLongerLog,
+  followersNeverCommit,
+  mistakes,
+} from "./designs.ts"
 
 const { success, failure } = exitCodes
 
@@ -40,6 +50,37 @@ test.for(mistakes)("a Raft that $behaviour fails, and the lab shows it", async (
   const shown = (last?.broken ?? last?.brokenInvariant)?.what ?? note?.text ?? expect.fail(out)
   expect(unwrap(out)).toContain(shown.split(". ")[0])
   expect(shown).toMatchSnapshot()
+})
+
+test("a stuck election shows the last round of each candidate, in the terminal and in the lab", async () => {
+  const out = await runWithProgram(answerWith(demandsLongerLog), "search --milestone 3", failure, "lab catch-up")
+  const { actions, notes } = findScene("catch-up")
+
+  // n3 is the one that should win, and n1 is the last to try.
+  expect(out.match(/n\d receives RequestVote from n\d/g)).toEqual([
+    "n1 receives RequestVote from n3",
+    "n3 receives RequestVote from n1",
+  ])
+  expect(notes.slice(0, -1).map(({ at }) => actions[at - 1])).toMatchObject([
+    { type: "timeout", server: "n3" },
+    { type: "timeout", server: "n1" },
+  ])
+  expect(out.slice(out.indexOf("The run has been cut"), out.indexOf("To see it"))).toMatchSnapshot()
+})
+
+test("the lab names one of several no-op entries by its index and term", async () => {
+  const program = answerWith(commitsOldEntry)
+  await runWithProgram(program, "search --milestone 3", failure, "lab old-term")
+  const opened = openProgram({ program, milestone: 3 })
+  onTestFinished(() => opened?.close())
+
+  const scene = findScene("old-term")
+  const { initial, stepRecords } = (await loadProgram(opened)).replay(scene)
+  const states = statesFromRecords(initial, stepRecords, scene.actions)
+  const headlines = scene.actions.map((_, i) => explainStep(states, i + 1).headline).join("\n")
+
+  expect(describeViolation(states, findingsIn(states).violation ?? expect.fail())).toContain("entry 1 of term 1")
+  expect(headlines).toContain("commits entry 1 of term 1")
 })
 
 test("the lab says no more about an opaque reply than the server's state shows", async () => {

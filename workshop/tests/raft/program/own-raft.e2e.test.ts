@@ -109,9 +109,9 @@ describe("the Python adapter", () => {
     const searched = await runWithProgram(program, "search --schedules 10", exitCodes.success, "`base`")
     const simulated = await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")
 
-    // One item is about snapshots, and one about what is never tested.
-    expect(untestedIn(searched)).toHaveLength(2)
-    expect(untestedIn(simulated)).toHaveLength(2)
+    // One item is about snapshots, and five about what is never tested.
+    expect(untestedIn(searched)).toHaveLength(6)
+    expect(untestedIn(simulated)).toHaveLength(6)
   })
 
   test("may give the index of each command that it applies", async (context) => {

@@ -153,7 +153,7 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
       pythonAdapter(context, givesUp, goesOn),
       "search --schedules 30",
       exitCodes.failure,
-      "npx workshop lab election-safety",
+      "A vote is never forgotten",
     )
   })
 })
