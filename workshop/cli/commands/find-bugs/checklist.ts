@@ -127,7 +127,7 @@ function notesFor({ schedule, rounds }: ScenarioResult, { expected, got }: NotLi
   const starts = rounds.filter(({ cause, first }) => cause !== null && first < end)
 
   return [
-    ...starts.map((round) => ({ at: round.first, text: `This is ${describeRound(round)}.` })),
+    ...starts.map((round) => ({ at: round.first, text: `${describeRound(round)} is in step ${round.first}.` })),
     { at: end, text: `${expected} When this run was recorded, that did not happen. ${got}`, failure: got },
   ]
 }
