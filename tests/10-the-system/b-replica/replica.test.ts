@@ -452,13 +452,19 @@ group("10b", "The replica", () => {
     const saves = alone.outputs.filter(({ type }) => type === "save").length
     assertEqual(saves, 1, "300 INCRs arrive together: the number of saves")
 
-    const replies = alone.outputs.filter((output) => output.type === "reply")
+    // Rule 41 does not order the replies to different clients.
+    const repliesIn = ({ outputs }: typeof alone) =>
+      outputs.filter((output) => output.type === "reply").toSorted((a, b) => a.client - b.client)
     const expected = inputs.map(({ client }) => ({ client, reply: integer(client + 1) }))
-    assertMatches(replies, expected, "300 INCRs arrive together at the leader of a single-server cluster: the replies")
+    assertMatches(
+      repliesIn(alone),
+      expected,
+      "300 INCRs arrive together at the leader of a single-server cluster: the replies",
+    )
 
     const echoes = mixedWords.map((word, client) => request(client, `ECHO ${word}`))
     assertMatches(
-      project.handleAll(addresses, alone.replica, echoes).outputs.filter((output) => output.type === "reply"),
+      repliesIn(project.handleAll(addresses, alone.replica, echoes)),
       mixedWords.map((word, client) => ({ client, reply: bulk(word) })),
       `then ${echoes.length} ECHOs arrive together, short and long ones in turn: the replies`,
     )

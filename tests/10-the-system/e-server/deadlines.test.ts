@@ -55,6 +55,9 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
         assertGivenUp("slow-a", { delayMs: 0 }).then(hasEndedBy(1.45)),
         assertGivenUp("slow-b", { delayMs: timeoutMs / 2 }),
       ])
+
+      // An engine that has one timer for all deadlines must start it again after it has fired for the last request.
+      await assertGivenUp("slow-c", { delayMs: 0 })
       return wouldSeeEarly && wouldSeeLate
     })
   })

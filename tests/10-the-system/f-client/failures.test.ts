@@ -7,6 +7,7 @@
 import {
   awaiting,
   test,
+  citing,
   countConnections,
   group,
   assertTrue,
@@ -42,8 +43,8 @@ import { ScriptedServer, type Script } from "../support/client/resp.ts"
 group("10f", "The client", () => {
   test(
     "10f.7",
-    "the client keeps finding the leader as it moves among the servers",
-    { rules: [33, 34] },
+    "the client keeps finding the leader as it moves among the servers, and keeps its session",
+    { rules: [33, 34, 37] },
     async ({ after }) => {
       for (const once of [true, false]) {
         let leader = 0
@@ -57,6 +58,12 @@ group("10f", "The client", () => {
           const scenario = `once: ${once}; server ${leader + 1} of 3 is now the leader; the others reply CLUSTERDOWN; INCR n`
           assertMatches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
         }
+        if (!once) continue
+
+        const sessions = new Set(servers.flatMap(commandsSentTo).map((line) => parseOnce(line).session))
+        citing([37], () =>
+          assertEqual(sessions.size, 1, "four commands, each at another leader than the last: the number of sessions"),
+        )
       }
     },
   )

@@ -51,9 +51,7 @@ group("10f", "The client", { timeFactor: 3 }, () => {
     ({ after }) =>
       inVirtualTime(after, async (time) => {
         for (const phase of phases) {
-          // After a command has succeeded, the session is open already.
-          const earlierKeys = phase.isOpening ? [[]] : [[], ["z"]]
-          for (const before of earlierKeys) {
+          for (const before of earlierKeysFor(phase)) {
             const { server, send, finish } = await reachPhase(after, time, phase, before)
             send("b")
 
@@ -72,13 +70,15 @@ group("10f", "The client", { timeFactor: 3 }, () => {
   test("10f.31", "`close` ends a command, whatever it is doing", { rules: [34, 36, 38] }, ({ after }) =>
     inVirtualTime(after, async (time) => {
       for (const phase of phases) {
-        const { server, close, finish } = await reachPhase(after, time, phase)
-        const { length } = server.received
-        close()
+        for (const before of earlierKeysFor(phase)) {
+          const { server, close, finish } = await reachPhase(after, time, phase, before)
+          const { length } = server.received
+          close()
 
-        const scenario = `INCR a; while ${phase.description}, close`
-        assertEqual(await finish(), [phase.ifClosed], scenario)
-        assertEqual(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
+          const scenario = `INCR ${[...before, "a"].join(" and INCR ")}; while ${phase.description}, close`
+          assertEqual(await finish(), [...before.map(() => "a result"), phase.ifClosed], scenario)
+          assertEqual(server.received.slice(length), [], `${scenario}\nwhat the server received afterwards`)
+        }
       }
     }),
   )
@@ -86,16 +86,14 @@ group("10f", "The client", { timeFactor: 3 }, () => {
 
 type Phase = (typeof phases)[number]
 
+/** INCR a may be the first command, or follow one that has succeeded. In that case, the session is open already. */
+const earlierKeysFor = ({ isOpening }: Phase): readonly (readonly string[])[] => (isOpening ? [[]] : [[], ["z"]])
+
 /**
  * Sends INCR a and lets it reach the phase. Afterwards the server works again.
  * @param before  commands that go first, and succeed
  */
-async function reachPhase(
-  after: After,
-  time: VirtualTime,
-  { isOpening, answer }: Phase,
-  before: readonly string[] = [],
-) {
+async function reachPhase(after: After, time: VirtualTime, { isOpening, answer }: Phase, before: readonly string[]) {
   const working = withSessions(() => ":1\r\n")
   let isReached = false
   const server = await ScriptedServer.start(after, (words) => {

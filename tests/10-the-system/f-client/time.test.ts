@@ -216,6 +216,30 @@ group("10f", "The client", () => {
       })
     },
   )
+
+  test(
+    "10f.37",
+    "without a session, a command gets past a leader that stopped before it was sent",
+    { rules: [33, 34], timeFactor: 3 },
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        const first = await ScriptedServer.start(after, () => ":1\r\n")
+        const second = await ScriptedServer.start(after, () => moved(first.address))
+        const client = connectClient(after, { ...addressesOf(first, second), once: false })
+        await timeIncrement(time, client, "a")
+
+        second.script = () => ":1\r\n"
+        await first.close()
+        await awaiting("the client to notice that its connection is closed", time.settle())
+
+        const { outcome } = await timeIncrement(time, client, "b")
+        assertEqual(
+          outcome,
+          "a result",
+          "once: false; INCR a gets a result; that server stops, and another leads; INCR b",
+        )
+      }),
+  )
 })
 
 const addressesOf = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })

@@ -38,7 +38,7 @@ export function errorNameOf(error: unknown): string {
 /** Resolves to `a result`, or to the name of the error that the command rejects with. */
 export const outcomeOf = (command: Promise<unknown>): Promise<string> => command.then(() => "a result", errorNameOf)
 
-export const isSessionOpen = (words: readonly string[]): boolean => words[1]?.toUpperCase() === "OPEN"
+export const isSessionOpen = (words: readonly string[]): boolean => words[1] === "OPEN"
 
 /** Opens a session with a new name for each SESSION OPEN, and follows `script` for everything else. */
 export function withSessions(script: Script): Script {

@@ -21,6 +21,12 @@ function wordsOf(message: string): readonly string[] {
   return words
 }
 
+/** A server accepts `SESSION OPEN` and `SESSION ONCE` in any case (rule 44), so the tests see them in upper case. */
+function withUpperCaseSession(words: readonly string[]): readonly string[] {
+  if (words[0]?.toUpperCase() !== "SESSION") return words
+  return words.map((word, i) => (i < 2 ? word.toUpperCase() : word))
+}
+
 /**
  * What a scripted server does with a command. A script gets the command's words, and returns one of these:
  *
@@ -68,7 +74,7 @@ export class ScriptedServer {
     socket.on("data", (data: Buffer) => {
       rest += data.toString("latin1")
       for (let end = replyEnd(rest, 0); end !== null; end = replyEnd(rest, 0)) {
-        this.#answer(socket, wordsOf(rest.slice(0, end)))
+        this.#answer(socket, withUpperCaseSession(wordsOf(rest.slice(0, end))))
         rest = rest.slice(end)
       }
     })

@@ -111,7 +111,7 @@ export class WatchedEngine {
       replica: { node: { calls: 0 } },
       handleAll: (replica, inputs) => this.#handleAll(replica, inputs),
       ...(canBeBusy && { isBusy: (replica: FakeReplica) => this.#isBusy(replica) }),
-      save: (before, next) => this.#recordExecuted(`save ${before.calls} to ${next.calls}`),
+      save: (before, next) => this.#save(before, next),
       send: (message) => this.#recordExecuted(`send ${message}`),
       timers: {
         start: () => {
@@ -244,6 +244,12 @@ export class WatchedEngine {
   #isBusy({ node }: FakeReplica): boolean {
     if (node.calls < this.#calls - 1) this.#noteProblem(29, "isBusy to get the current replica", "an older one")
     return this.isBusy
+  }
+
+  #save(before: FakeReplica["node"], next: FakeReplica["node"]): void {
+    const event = `save ${before.calls} to ${next.calls}`
+    if (before.calls !== next.calls - 1) this.#noteProblem(26, "`save` to get the two nodes of its output", event)
+    this.#recordExecuted(event)
   }
 
   #expectClosed(): void {
