@@ -154,21 +154,36 @@ group("11a", "The disk", () => {
     crashes.checkRestored(crashes.restoredFrom(disk.durable), [saved], "the terms 1 to 600 are saved, one at a time")
   })
 
-  test("11a.40", "a long snapshot that has more bytes than characters is restored", { rules: [2] }, () => {
-    const { disk, storage, after, scenario } = saveSnapshot(`x${"😀".repeat(550_000)}`)
-    const later = { ...after, currentTerm: 9 }
-    storage.save(after, later)
-    crashes.checkRestored(
-      crashes.restoredFrom(disk.durable),
-      [later],
-      `${scenario}, nearly all emojis, then a new term`,
-    )
-  })
+  test(
+    "11a.40",
+    "a long snapshot that has more bytes than characters is restored, and so is a shorter one after it",
+    { rules: [2] },
+    () => {
+      const { disk, storage, after, scenario } = saveSnapshot(`x${"😀".repeat(550_000)}`)
+      const later = { ...after, currentTerm: 9 }
+      storage.save(after, later)
+      crashes.checkRestored(
+        crashes.restoredFrom(disk.durable),
+        [later],
+        `${scenario}, nearly all emojis, then a new term`,
+      )
+
+      const shorter = withSnapshot(later, { index: 20, term: 9 }, "short")
+      storage.save(later, shorter)
+      crashes.checkRestored(crashes.restoredFrom(disk.durable), [shorter], `${scenario}, and later a short one`)
+    },
+  )
 
   test("11a.41", "the later chunks of a snapshot are fsynced too", { rules: [5] }, () => {
-    const { disk, scenario } = saveSnapshot("x".repeat(6 * mebibyte))
+    const { disk, storage, after, scenario } = saveSnapshot("x".repeat(6 * mebibyte))
+    storage.save(after, withSnapshot(after, { index: 20, term: 1 }, "y".repeat(6 * mebibyte)))
+
     const expected = "at most about 4 MiB written between fsyncs"
-    assertTrue(disk.mostUnsynced <= 4.5 * mebibyte, { scenario, expected, got: `${disk.mostUnsynced} bytes` })
+    assertTrue(disk.mostUnsynced <= 4.5 * mebibyte, {
+      scenario: `${scenario}, and then another`,
+      expected,
+      got: `${disk.mostUnsynced} bytes`,
+    })
   })
 
   test(
@@ -198,5 +213,20 @@ group("11a", "The disk", () => {
       [longer],
       `${scenario}, and then 25 entries of ${entry.command.length} characters each, in one save`,
     )
+  })
+
+  test("11a.44", "saving goes on after a torn save that follows a long snapshot", { rules: [6], timeFactor: 3 }, () => {
+    const { disk, after, scenario } = saveSnapshot("x".repeat(mebibyte + 1))
+    const save = crashes.saveOn(after, { ...after, currentTerm: 8 })
+
+    for (const { files, description } of crashes.everyCrashIn(disk.durable, save)) {
+      const restarted = new Disk(files)
+      const storage = openOn(restarted)
+      const later = { ...storage.saved, currentTerm: 9 }
+      storage.save(storage.saved, later)
+
+      const steps = `${scenario}, then term 8; ${description}; after reopening, term 9 is saved`
+      crashes.checkRestored(crashes.restoredFrom(restarted.durable), [later], steps)
+    }
   })
 })

@@ -148,12 +148,18 @@ group("11a", "The disk", () => {
     { rules: [4] },
     () => {
       const disk = new Disk()
-      const storage = openOn(disk)
+      let storage = openOn(disk)
       let { saved } = storage
       const data = "x".repeat(1_000)
 
       const sizes: number[] = []
       for (let i = 0; i < 20; i++) {
+        if (i % 2 === 1) {
+          storage.close()
+          storage = openOn(disk)
+          saved = storage.saved
+        }
+
         const base = { index: 1_000 + 20 * i, term: 1 }
         const compacted = withSnapshot(saved, base, data)
         storage.save(saved, compacted)
@@ -167,7 +173,8 @@ group("11a", "The disk", () => {
 
       const early = sizes[4] ?? 0
       const late = sizes[19] ?? 0
-      const scenario = "a snapshot and 20 entries are saved, 20 times; each snapshot is as long as the last"
+      const scenario =
+        "a snapshot and 20 entries are saved, 20 times, with a restart after every other; each snapshot is as long as the last"
       assertTrue(late < 1.5 * early, {
         scenario,
         expected: `about ${early} bytes in the folder, as after the fifth time`,

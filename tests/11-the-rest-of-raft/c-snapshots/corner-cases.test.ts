@@ -125,4 +125,21 @@ group("11c", "Corner cases of snapshots", () => {
       })
     },
   )
+
+  test(
+    "11c.74",
+    "a leader sends the snapshot that it has installed, and not an earlier one of its own",
+    { rules: [15] },
+    () => {
+      startingAs(follower({ chapters, log: logOf(1, 1), commitIndex: 2 }), (n1) => {
+        n1.compact()
+        n1.handle(installSnapshotFrom("n2", { lastIncludedIndex: 7, lastIncludedTerm: 4 }))
+        n1.winAllVotes()
+        n1.ignoreResults()
+
+        n1.handleRepliesFrom("n2", { hasLogUpTo: 0 })
+        n1.assertSent("InstallSnapshot", { to: ["n2"], lastIncludedIndex: 7, offset: 0 })
+      })
+    },
+  )
 })

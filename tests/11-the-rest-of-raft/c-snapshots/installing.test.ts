@@ -225,6 +225,7 @@ group("11c", "Installing a snapshot", () => {
         { log: logOf(1, 1, 2, 2, 3), upTo: { index: 3, term: 4 } },
         { log: logOf(1, 1, 3, 3, 3), upTo: { index: 3, term: 2 } },
         { log: logOf(1, 1, 2), commitIndex: 2, upTo: { index: 3, term: 3 } },
+        { log: compacted({ index: 2, term: 1 }, 2, 2, 3), upTo: { index: 3, term: 4 } },
       ]
       for (const { upTo, ...followerState } of cases) {
         startingAs(follower({ chapters, ...followerState }), (n1) => {
@@ -258,6 +259,7 @@ group("11c", "Installing a snapshot", () => {
         { log: logOf(1, 1, 2, 2, 3), lastIncludedIndex: 3, lastIncludedTerm: 2 },
         { log: logOf(1, 1, 2, 2, 3), lastIncludedIndex: 4, lastIncludedTerm: 2 },
         { log: compacted({ index: 3, term: 2 }, 2, 3), lastIncludedIndex: 2, lastIncludedTerm: 1 },
+        { log: compacted({ index: 3, term: 2 }, 2, 3), lastIncludedIndex: 4, lastIncludedTerm: 2 },
       ]
       for (const { log, lastIncludedIndex, lastIncludedTerm } of cases) {
         startingAs(follower({ chapters, log, commitIndex: 4 }), (n1) => {

@@ -90,4 +90,24 @@ group("11d", "Corner cases of membership changes", () => {
       assertConfigurationsInLog(n1, { count: 1 })
     })
   })
+
+  test(
+    "11d.69",
+    "a leader that is elected again finishes a change whose last entry it has lost",
+    { rules: [23] },
+    () => {
+      const joint = { voters: ["n1", "n2", "n3"], oldVoters: ["n1", "n2", "n3", "n4"] }
+      startingAs(newLeader({ chapters, ...joint, log: compacted({ index: 4, term: 2 }) }), (n1) => {
+        // n1 may have appended the new configuration as soon as it was elected. If so, n2 replaces that entry.
+        n1.handle(
+          appendEntriesFrom("n2", { term: 7, prevLogIndex: 4, prevLogTerm: 2, entries: [{ term: 7, command: null }] }),
+        )
+        assertConfigurationsInLog(n1, { count: 0 })
+
+        n1.winAllVotes()
+        n1.handleFromEach(["n2", "n3"], (id) => successFrom(id, { matchIndex: "last" }))
+        assertConfigurationsInLog(n1, { count: 1 })
+      })
+    },
+  )
 })

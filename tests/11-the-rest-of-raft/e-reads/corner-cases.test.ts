@@ -1,6 +1,6 @@
 /** Tests corner cases of reads, each with no more than the lesson step of its rule. */
 import { test, group } from "#suite"
-import { heartbeatTimeout, successFrom } from "../../support/inputs.ts"
+import { appendEntriesFrom, heartbeatTimeout, successFrom } from "../../support/inputs.ts"
 import { compacted } from "../../support/raft/build.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { follower, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
@@ -140,4 +140,31 @@ group("11e", "Corner cases of reads", () => {
       }))
     })
   })
+
+  test(
+    "11e.65",
+    "a leader that is elected again waits for an entry of its new term, and for no later one",
+    { rules: [33] },
+    () => {
+      startingAs(newLeader({ chapters }), (n1) => {
+        n1.handle(successFrom("n2", { matchIndex: 1 }))
+        n1.read()
+        n1.handle(confirmResponseFrom("n2"))
+        n1.handle(proposal, { times: 3 })
+        assertReads(n1, { served: [1] })
+
+        // Another leader makes n1's log shorter, so its next no-op entry is entry 3.
+        n1.handle(
+          appendEntriesFrom("n2", { term: 7, prevLogIndex: 1, prevLogTerm: 6, entries: [{ term: 7, command: null }] }),
+        )
+        n1.winAllVotes()
+        n1.read()
+        n1.handle(confirmResponseFrom("n2"))
+        assertReads(n1, { waiting: [2] })
+
+        n1.handle(successFrom("n2", { matchIndex: 3 }))
+        assertReads(n1, { served: [2] })
+      })
+    },
+  )
 })

@@ -1,11 +1,18 @@
 /** Tests corner cases of flow control, each with no more than the lesson step of its rule. */
 import { test, group, assertEqual } from "#suite"
-import { electionTimeout, heartbeatTimeout, refusalFrom, successFrom, voteFrom } from "../../support/inputs.ts"
-import { compacted, logOf } from "../../support/raft/build.ts"
+import {
+  appendEntriesFrom,
+  electionTimeout,
+  heartbeatTimeout,
+  refusalFrom,
+  successFrom,
+  voteFrom,
+} from "../../support/inputs.ts"
+import { compacted, entries, logOf } from "../../support/raft/build.ts"
 import { savedStateWith } from "../support/clusters/initial-states.ts"
 import { startingAs } from "../support/driver/driver.ts"
 import { leaderOfCluster, newLeader } from "../support/driver/starts.ts"
-import { assertLastIndexSent } from "../support/flow/assertions.ts"
+import { assertCharactersSent, assertLastIndexSent } from "../support/flow/assertions.ts"
 import { proposalOfLength } from "../support/flow/sizes.ts"
 import { changeMembershipTo, proposal, transferLeadershipTo } from "../support/inputs.ts"
 import { deliverUntil } from "../support/membership/configuration-entries.ts"
@@ -146,5 +153,43 @@ group("11g", "Corner cases of flow control", () => {
     const { state } = step(leader, refusalFrom("n2", { refusedIndex }).addressedTo({ node: leader }))
     const scenario = `n2 refuses a new leader's probe with the prevLogIndex ${refusedIndex}: its nextIndex`
     assertEqual(state.nextIndex.n2, refusedIndex, scenario)
+  })
+
+  test(
+    "11g.62",
+    "a refusal is not stale because of what a follower said in an earlier term",
+    { rules: [51, 52] },
+    () => {
+      startingAs(newLeader({ chapters, servers: 5, log: logOf(1, 2, 2) }), (n1) => {
+        n1.handle(refusalFrom("n2", { refusedIndex: 3 }))
+        n1.handle(successFrom("n2", { matchIndex: 2 }))
+        n1.handle(successFrom("n2", { matchIndex: 3 }))
+
+        // As in Figure 8, another leader replaces the entries that n2 has acknowledged.
+        const newEntries = entries({ firstIndex: 2, terms: [3, 7] })
+        n1.handle(appendEntriesFrom("n4", { term: 7, prevLogIndex: 1, prevLogTerm: 1, entries: newEntries }))
+        n1.winAllVotes()
+        n1.ignoreResults()
+
+        n1.handle(refusalFrom("n2", { refusedIndex: 3 }))
+        n1.assertSent("AppendEntries", { to: ["n2"], prevLogIndex: 2, entries: [] })
+      })
+    },
+  )
+
+  test("11g.63", "what was in flight in an earlier term does not count towards the limit", { rules: [54, 55] }, () => {
+    startingAs(newLeader({ chapters }), (n1) => {
+      n1.handle(successFrom("n2", { matchIndex: 0 }))
+      n1.handle(proposalOfLength(100_000), { times: 12 })
+      n1.handle(appendEntriesFrom("n3", { term: 7, entries: entries({ firstIndex: 1, terms: [7] }) }))
+      n1.winAllVotes()
+      n1.handle(successFrom("n2", { matchIndex: 1 }))
+      n1.ignoreResults()
+
+      // The bounds are those of 11g.33.
+      n1.handle(proposalOfLength(100_000), { times: 14 })
+      assertCharactersSent(n1, { to: "n2", atLeast: 883_040 })
+      assertCharactersSent(n1, { to: "n2", atMost: 1_214_112 })
+    })
   })
 })

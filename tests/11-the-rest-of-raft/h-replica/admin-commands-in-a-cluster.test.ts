@@ -1,7 +1,7 @@
 /**
  * Tests the admin commands (`RAFT members` and `RAFT transfer`) in a cluster of replicas.
  */
-import { test, group, assertTrue, assertEqual, show } from "#suite"
+import { test, group, assertTrue, assertEqual, assertMatches, show } from "#suite"
 import { servers } from "../../support/raft/build.ts"
 import { giveUp, request } from "../../support/inputs.ts"
 import { errorWith, movedTo } from "../../support/replica/replies.ts"
@@ -82,6 +82,11 @@ group("11h", "Admin commands", () => {
       cluster.n1.handleTogether(request("c", "RAFT transfer n2"), giveUp("c"))
       cluster.heartbeatRounds(20)
       cluster.n1.assertRepliesInOrder({ c: errorWith("UNKNOWN") }, "then a third one sends it and gives up")
+
+      cluster.n1.handle(request("d", "RAFT transfer n3"))
+      cluster.heartbeatRounds(5)
+      const scenario = "an operator has given up on RAFT transfer n2; n3 responds; RAFT transfer n3: the reply"
+      assertMatches(cluster.n1.replies.at(-1), { client: "d", reply: { type: "bulk" } }, scenario)
     },
   )
 

@@ -436,6 +436,23 @@ group("11h", "Admin commands", () => {
       .heartbeats(3, { answeredBy: ["n2", "n3"] })
       .assertReply("a bulk string")
   })
+
+  test(
+    "11h.89",
+    "a reply from an earlier term as the leader does not show that a server responds",
+    { rules: [67] },
+    () => {
+      new Leader()
+        .heartbeats(20, { answeredBy: ["n2", "n3"] })
+        .receives(refusalFrom("n2", { term: 2 }))
+        .receives(electionTimeout)
+        .receives(voteFrom("n2", { voteGranted: true }))
+        .heartbeats(1, { answeredBy: ["n2"] })
+        .adminCommand("transfer n3")
+        .heartbeats(12, { answeredBy: ["n2"] })
+        .assertReply("ERR")
+    },
+  )
 })
 
 /**

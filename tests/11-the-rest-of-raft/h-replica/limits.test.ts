@@ -6,10 +6,11 @@
 import { test, group, assertEqual, remark } from "#suite"
 import { appendEntriesFrom, formatRequest, heartbeatTimeout, request, successFrom } from "../../support/inputs.ts"
 import { errorWith, formatReplies, formatReply } from "../../support/replica/replies.ts"
-import { once, open } from "../../support/store/requests.ts"
+import { once, open, plain } from "../../support/store/requests.ts"
 import { array, bulk, integer, ok, simple } from "../../support/store/values.ts"
 import { formatInput } from "../support/replica/inputs.ts"
 import { TestReplica, leaderOfThree, soleLeader } from "../support/replica/replicas.ts"
+import { compactedAfter, snapshotOf } from "../support/replica/snapshot-source.ts"
 
 const long = "x".repeat(300)
 
@@ -220,6 +221,36 @@ group("11h", "Limits", () => {
     const expected = { a: ok, b: anyList, c: integer(1), d: ok, e: refused, f: refused, g: anyList }
     assertEqual(replyTexts, formatReplies(expected), scenario)
   })
+
+  test(
+    "11h.90",
+    "the keys of an installed snapshot can be read, and count towards the limit",
+    { rules: [60, 64, 66] },
+    () => {
+      if (!storesEachValueOnce()) return
+
+      const { snapshotSource } = compactedAfter([
+        plain(`SET one ${long}`),
+        ...Array.from({ length: 5 }, () => plain("INCR n")),
+      ])
+      const n1 = new TestReplica("n1", {
+        chapters: ["snapshots", "reads"],
+        limits: { maxState: emptyStoreLength() + 500 },
+      })
+      n1.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 1 }))
+      n1.lead()
+      const scenario =
+        "there is room for one long value; n1 installs a snapshot in which `one` has such a value, and is elected"
+
+      n1.handle(request("a", "EXISTS one"))
+      n1.exchangeHeartbeatsWith("n2")
+      n1.assertReplies({ a: integer(1) }, `${scenario}; EXISTS one`)
+
+      n1.handle(request("b", `SET two ${long}`))
+      n1.exchangeHeartbeatsWith("n2")
+      n1.assertReplies({ b: errorWith("ERR") }, `${scenario}; SET two`)
+    },
+  )
 })
 
 /**

@@ -34,6 +34,9 @@ group("11h", "Followers that are behind", () => {
   test("11h.54", "compaction waits until the log holds ten times `compactAt` applied entries", { rules: [65] }, () => {
     const n1 = new Leader().n3NeedsSnapshot().applies(78).receivesTimes(3, request("a", "INCR n"))
     n1.assertNotCompacted().applies(1).assertCompacted()
+
+    // The limit is on the entries in the log, so the next compaction waits again.
+    n1.applies(12).assertNotCompacted()
   })
 
   test(
@@ -131,6 +134,8 @@ interface LeaderOptions {
 class Leader {
   readonly #n1: TestReplica
   readonly #trace: string[]
+  /** Where n1's snapshot ended at the last assertion about compaction. */
+  #base = 10
 
   constructor({ snapshotLength = maxChunk + 1, roleOfN3 = "a voter", moreChapters = [] }: LeaderOptions = {}) {
     const padding = "x".repeat(snapshotLength - snapshotWith("x").length)
@@ -201,11 +206,14 @@ class Leader {
   /** Lets a heartbeat pass first, because a replica may put off compaction until its next inputs. */
   #assertCompaction(expected: boolean): this {
     this.receives(heartbeatTimeout)
+
+    const { index } = this.#n1.node.log.base
     assertEqual(
-      this.#n1.node.log.base.index > 10,
+      index > this.#base,
       expected,
-      `${this.#trace.join("\n")}\nwhether n1 has compacted its log`,
+      `${this.#trace.join("\n")}\nwhether n1 has compacted its log beyond entry ${this.#base}`,
     )
+    this.#base = index
     return this
   }
 }

@@ -125,11 +125,15 @@ group("11h", "The replica", () => {
   })
 
   test("11h.49", "the machine is restored from a snapshot sent by the leader", { rules: [64] }, () => {
-    const { snapshotSource, machine } = compactedAfter(sessionRequests)
+    const earlier = compactedAfter(sessionRequests)
+    const { snapshotSource, machine } = compactedAfter([...sessionRequests, ...sessionRequests])
     const n1 = new TestReplica("n1", { chapters: ["snapshots"], compactAt: 8 })
     n1.handle(appendEntriesFrom("n2", { term: 1, requests: ["SET gone 1", open, open], leaderCommit: 3 }))
+    n1.handle(snapshotOf(earlier.snapshotSource, { lastIncludedTerm: 1 }))
+    assertEqual(n1.machine, earlier.machine, "a snapshot with a session and some keys is installed: the machine")
+
     n1.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 1 }))
-    assertEqual(n1.machine, machine, "a snapshot with a session and some keys is installed: the machine")
+    assertEqual(n1.machine, machine, "a second snapshot is installed after the first: the machine")
     assertEqual(n1.node.lastApplied, snapshotSource.node.snapshot.lastIncludedIndex, "lastApplied")
 
     const from = n1.node.lastApplied
@@ -190,7 +194,8 @@ group("11h", "The replica", () => {
         }),
       )
       const tryAgain = formatReply({ client: String(next), reply: errorWith("TRYAGAIN") })
-      assertEqual(gone.replyTexts[index], tryAgain, "another entry is committed after the snapshot")
+      const reply = gone.replyTexts.find((text) => text.startsWith(`${next} `))
+      assertEqual(reply, tryAgain, "another entry is committed after the snapshot")
 
       kept.handle(snapshotOf(snapshotSource, { lastIncludedTerm: 1 }))
       kept.handle(appendEntriesFrom("n2", { term: 2, prevLogIndex: next, prevLogTerm: 1, leaderCommit: next }))

@@ -6,7 +6,6 @@ import { show } from "#suite"
 import { isDeepStrictEqual } from "node:util"
 import type { Index, Json, ServerId, Term } from "../../../../projects/03-planning/contract.ts"
 import type {
-  Configuration,
   FullEffect,
   FullNode,
   InstallSnapshot,
@@ -14,7 +13,7 @@ import type {
 } from "../../../../projects/11-the-rest-of-raft/contract.ts"
 import { entryOf } from "../../../support/raft/build.ts"
 import { failProperty } from "../../../support/simulated-cluster/safety-monitor.ts"
-import { isConfiguration } from "../configurations.ts"
+import { isConfiguration, sortedLists } from "../configurations.ts"
 
 /**
  * The state machines of a cluster's servers. Each machine is a list of the commands applied to it, so a test can tell
@@ -131,7 +130,7 @@ export class Machines {
     const commands = this.#requireContents(id, snapshot)
     const { configuration, lastIncludedIndex } = snapshot
     const last = commands.findLast(isConfiguration)
-    if (last && !isDeepStrictEqual(votersOf(last), votersOf(configuration))) {
+    if (last && !isDeepStrictEqual(sortedLists(last), sortedLists(configuration))) {
       failProperty(
         "A snapshot has the configuration that was in force after its last entry (section 7)",
         `${id} restored a snapshot up to ${lastIncludedIndex} with ${show(configuration)}; the last configuration up to that index is ${show(last)}`,
@@ -184,10 +183,6 @@ function newText(name: string, length: number): string {
   return words.join("").slice(0, length)
 }
 
-function votersOf({ voters, oldVoters }: Configuration): Configuration {
-  return { voters, oldVoters }
-}
-
 /** The most characters in one chunk of a snapshot, as the contract specifies. */
 export const maxChunk = 65_536
 
@@ -208,7 +203,7 @@ function findFault(snapshot: Snapshot, chunk: InstallSnapshot): string | undefin
   if (chunk.lastIncludedIndex !== snapshot.lastIncludedIndex || chunk.lastIncludedTerm !== snapshot.lastIncludedTerm) {
     return "lastIncludedIndex and lastIncludedTerm do not match its snapshot"
   }
-  if (!isDeepStrictEqual(votersOf(chunk.configuration), votersOf(snapshot.configuration))) {
+  if (!isDeepStrictEqual(sortedLists(chunk.configuration), sortedLists(snapshot.configuration))) {
     return "the configuration is not the snapshot's"
   }
 

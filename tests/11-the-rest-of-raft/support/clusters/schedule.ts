@@ -16,7 +16,7 @@ import {
 } from "../../../support/simulated-cluster/schedule.ts"
 import { Random } from "../../../../workshop/lib/random.ts"
 import { FullCluster, timeOutFirst } from "./full-cluster.ts"
-import { configurationUpTo } from "../configurations.ts"
+import { configurationUpTo, sortedLists } from "../configurations.ts"
 import { configurationFor } from "./every-configuration.ts"
 import { project } from "../project.ts"
 import { savedStateWith } from "./initial-states.ts"
@@ -192,7 +192,9 @@ function haveVotersCaughtUp(cluster: FullCluster, { log, voters, oldVoters, role
   const haveCommittedAll = members.every(
     (node) => lastIndex(node.log) === lastIndex(log) && node.commitIndex === lastIndex(log),
   )
-  const configurations = new Set(members.map((node) => JSON.stringify(configurationUpTo(node).configuration)))
+  const configurations = new Set(
+    members.map((node) => JSON.stringify(sortedLists(configurationUpTo(node).configuration))),
+  )
   return role === "leader" && haveCommittedAll && configurations.size === 1
 }
 

@@ -119,7 +119,7 @@ function campaigning(start: Start): Start {
 }
 
 /** Makes all other servers vote for n1. */
-function grantAllVotes(cluster: FullCluster): void {
+export function grantAllVotes(cluster: FullCluster): void {
   const { voters, oldVoters, currentTerm } = cluster.node("n1")
   for (const id of new Set([...voters, ...oldVoters].toSorted())) {
     if (id !== "n1") cluster.handle("n1", vote({ from: id, to: "n1", term: currentTerm }))

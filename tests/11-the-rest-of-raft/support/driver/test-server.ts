@@ -30,6 +30,7 @@ import {
 } from "./claims.ts"
 import { replyOnBehalfOf } from "./follower-replies.ts"
 import type { Scenario } from "./scenario.ts"
+import { grantAllVotes } from "./starts.ts"
 import {
   messageFields,
   requireInput,
@@ -143,6 +144,18 @@ export class TestServer {
     requireNoMore(more)
     this.#noteCampaign()
     this.act((cluster) => cluster.elect(this.id))
+  }
+
+  /** Where only n1 runs: the messages in flight are lost, n1 times out, and all others vote for it. */
+  winAllVotes(...more: readonly never[]): void {
+    requireNoMore(more)
+    requireUsage(this.id === "n1", "n1.winAllVotes()")
+    this.#noteCampaign()
+    this.act((cluster) => {
+      cluster.loseAll()
+      cluster.timeout(this.id)
+      grantAllVotes(cluster)
+    })
   }
 
   /** The server crashes, and restarts from its persistent state. */

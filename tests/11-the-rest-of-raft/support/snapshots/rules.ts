@@ -8,7 +8,7 @@ import type { FullNode, InstallSnapshot } from "../../../../projects/11-the-rest
 import { sentOfType } from "../../../support/raft/build.ts"
 import { lastIndex, termAt } from "../../../support/reference.ts"
 import { failProperty } from "../../../support/simulated-cluster/safety-monitor.ts"
-import { configurationUpTo, type ObservedStep } from "../configurations.ts"
+import { configurationUpTo, sortedLists, type ObservedStep } from "../configurations.ts"
 
 /** The chunks of a snapshot that a follower has collected so far. */
 interface PartialSnapshot {
@@ -58,7 +58,6 @@ function checkCompaction({ before, event, after }: ObservedStep, index: Index): 
   }
 
   const { lastIncludedIndex, lastIncludedTerm, configuration, data } = after.snapshot
-  const { voters, oldVoters } = configuration
   const label = `${after.id}'s new snapshot`
   assertEqual(
     [lastIncludedIndex, lastIncludedTerm],
@@ -66,8 +65,8 @@ function checkCompaction({ before, event, after }: ObservedStep, index: Index): 
     `the index and term of the last entry in ${label} (rule 11)`,
   )
   assertEqual(
-    { voters, oldVoters },
-    configurationUpTo(before, index).configuration,
+    sortedLists(configuration),
+    sortedLists(configurationUpTo(before, index).configuration),
     `the configuration in ${label} (rule 11)`,
   )
   assertEqual(data, "data" in event && event.data, `the data in ${label} (rule 11)`)
@@ -183,11 +182,7 @@ function checkInstalled({ before, after, effects }: ObservedStep, chunk: Install
     [chunk.lastIncludedIndex, chunk.lastIncludedTerm],
     `the index and term of the last entry in ${label} (rule 13)`,
   )
-  assertEqual(
-    [configuration.voters, configuration.oldVoters],
-    [chunk.configuration.voters, chunk.configuration.oldVoters],
-    `the lists in ${label} (rule 13)`,
-  )
+  assertEqual(sortedLists(configuration), sortedLists(chunk.configuration), `the lists in ${label} (rule 13)`)
   assertEqual(after.snapshot.data, data, `the data in ${label} (rules 13 and 18)`)
 
   const restored = effects.filter((effect) => effect.type === "restore").map(({ snapshot }) => snapshot)
@@ -209,7 +204,7 @@ function checkMatchIndex({ before, event, after }: ObservedStep, installed: Inde
   const now = after.matchIndex[event.from] ?? previous
   if (now < previous || now > Math.max(previous, installed)) {
     failProperty(
-      "A reply raises matchIndex only if it says `installed`, and only to its own lastIncludedIndex (rules 15 and 18)",
+      "A reply never lowers matchIndex, and raises it only if it says `installed`, to its own lastIncludedIndex (rules 15 and 18)",
       `${after.id}'s matchIndex for ${event.from} goes from ${previous} to ${now}`,
     )
   }
