@@ -463,10 +463,17 @@ group("10b", "The replica", () => {
     )
 
     const echoes = mixedWords.map((word, client) => request(client, `ECHO ${word}`))
+    const echoed = project.handleAll(addresses, alone.replica, echoes)
+    const scenario = `then ${echoes.length} ECHOs arrive together, short and long ones in turn`
     assertMatches(
-      repliesIn(project.handleAll(addresses, alone.replica, echoes)),
+      repliesIn(echoed),
       mixedWords.map((word, client) => ({ client, reply: bulk(word) })),
-      `then ${echoes.length} ECHOs arrive together, short and long ones in turn: the replies`,
+      `${scenario}: the replies`,
+    )
+    assertEqual(
+      echoed.replica.node.log.entries.slice(-echoes.length).map(({ command }) => command),
+      echoes.map((echo) => echo.request),
+      `${scenario}: the commands at the end of the log`,
     )
 
     const idleLeader = () => project.startReplica<number>(leader("n1"))

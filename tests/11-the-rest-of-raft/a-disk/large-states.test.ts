@@ -215,7 +215,7 @@ group("11a", "The disk", () => {
     )
   })
 
-  test("11a.44", "saving goes on after a torn save that follows a long snapshot", { rules: [6], timeFactor: 3 }, () => {
+  test("11a.44", "saving goes on after a torn save that follows a long snapshot", { rules: [6] }, () => {
     const { disk, after, scenario } = saveSnapshot("x".repeat(mebibyte + 1))
     const save = crashes.saveOn(after, { ...after, currentTerm: 8 })
 
