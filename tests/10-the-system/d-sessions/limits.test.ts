@@ -54,16 +54,24 @@ group("10d", "Client sessions", () => {
     }
   })
 
-  test("10d.29", "the 1,001st session evicts the one with the lowest `used`, and no other", { rules: [22] }, () => {
-    const machine = nearlyFullMachine()
-    const names = Array.from({ length: maxSessions }, (_, i) => String(i + 1))
-    const missing = () => names.filter((name) => !Object.hasOwn(machine.state.sessions, name))
-    const scenario = "999 sessions are open, of which session 2 was used longest ago"
+  test(
+    "10d.29",
+    "each session after the 1,000th evicts the one with the lowest `used`, and no other",
+    { rules: [22] },
+    () => {
+      const machine = nearlyFullMachine()
+      const names = Array.from({ length: maxSessions }, (_, i) => String(i + 1))
+      const missing = () => names.filter((name) => !Object.hasOwn(machine.state.sessions, name))
+      const scenario = "999 sessions are open, of which session 2 was used longest ago"
 
-    machine.apply(open)
-    assertEqual(missing(), [], `${scenario}; one more is opened: the evicted sessions`)
+      machine.apply(open)
+      assertEqual(missing(), [], `${scenario}; one more is opened: the evicted sessions`)
 
-    machine.apply(open)
-    assertEqual(missing(), ["2"], `${scenario}; two more are opened: the evicted sessions`)
-  })
+      machine.apply(open)
+      assertEqual(missing(), ["2"], `${scenario}; two more are opened: the evicted sessions`)
+
+      machine.apply(open)
+      assertEqual(missing(), ["1", "2"], `${scenario}, and then session 1; three more are opened: the evicted sessions`)
+    },
+  )
 })

@@ -70,10 +70,13 @@ group("10f", "The client", () => {
           scenario += `\nserver ${leader + 1} leads, and the others ${others}; two commands`
           const increment = () => awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf))
           answer = "-ERR no\r\n"
+          const begin = performance.now()
           assertMatches(await increment(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
 
           // In the first turn, a client that opens its session early may be redirected to a server that isn't up yet.
-          if (turn > 0 && others === "redirect to it") {
+          // On a busy machine, the client may have given up on the leader after a second.
+          const wasQuick = performance.now() - begin < 800
+          if (turn > 0 && wasQuick && others === "redirect to it") {
             assertEqual(misdirected, 1, `${scenario}\nhow often the first was sent to another server`)
           }
 

@@ -66,7 +66,7 @@ group("11d", "Corner cases of membership changes", () => {
 
   test(
     "11d.67",
-    "a new server must catch up even if the log is compacted, or its name is part of a voter's",
+    "a new server must catch up even if the log is compacted, its name is part of a voter's, or a change came before",
     { rules: [28] },
     () => {
       startingAs(newLeader({ chapters, voters: ["n1", "n22"], log: compacted({ index: 4, term: 2 }) }), (n1) => {
@@ -77,6 +77,13 @@ group("11d", "Corner cases of membership changes", () => {
 
         n1.handle(successFrom("n2", { matchIndex: 5 }))
         assertConfigurationsInLog(n1, { count: 1 })
+
+        // The next change has a later entry for its new server to reach.
+        n1.handleFromEach(["n2", "n22"], (id) => successFrom(id, { matchIndex: 6 }))
+        n1.handle(successFrom("n2", { matchIndex: 7 }))
+        n1.handle(changeMembershipTo(["n1", "n3"]))
+        n1.handle(successFrom("n3", { matchIndex: 6 }))
+        assertConfigurationsInLog(n1, { count: 2 })
       })
     },
   )

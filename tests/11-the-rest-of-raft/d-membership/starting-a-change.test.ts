@@ -9,7 +9,7 @@ import { test, group, assertEqual } from "#suite"
 import { heartbeatTimeout, successFrom } from "../../support/inputs.ts"
 import { clusterWithLeader } from "../support/clusters/initial-states.ts"
 import { startingAs } from "../support/driver/driver.ts"
-import { follower, leaderOfCluster } from "../support/driver/starts.ts"
+import { follower, leaderOfCluster, newLeader } from "../support/driver/starts.ts"
 import { changeMembershipTo, proposal } from "../support/inputs.ts"
 import { assertConfigurationsInLog, deliverUntil } from "../support/membership/configuration-entries.ts"
 import { project } from "../support/project.ts"
@@ -46,6 +46,15 @@ group("11d", "Starting a change", () => {
       n2.handle(changeMembershipTo(["n1", "n2"]))
       n2.assertNotDeclined()
       assertConfigurationsInLog(n2, { count: 1 })
+    })
+
+    // An entry that the same leader has committed in an earlier term is not enough.
+    startingAs(newLeader({ chapters }), (n1) => {
+      n1.handle(successFrom("n2", { matchIndex: "last" }))
+      n1.learnOfNewerTerm()
+      n1.winAllVotes()
+      n1.handle(changeMembershipTo(["n1", "n2"]))
+      n1.assertDeclined()
     })
   })
 

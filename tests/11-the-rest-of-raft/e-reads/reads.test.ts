@@ -260,6 +260,11 @@ group("11e", "Reads", () => {
       n1.handle(confirmFrom("n3", { term: 6 }))
       n1.assertState({ leader: "n3", currentTerm: 6 })
       n1.assertSent("ConfirmResponse", { to: ["n3"], term: 6 })
+
+      // Each leader numbers its own rounds, so a lower number is not a stale one.
+      n1.handle(confirmFrom("n3", { round: 8 }))
+      n1.handle(confirmFrom("n2", { term: 7, round: 1 }))
+      n1.assertState({ leader: "n2", currentTerm: 7 })
     })
   })
 

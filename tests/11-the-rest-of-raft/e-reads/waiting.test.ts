@@ -127,6 +127,14 @@ group("11e", "Reads that wait", () => {
 
       network.settle()
       assertReads(n1, { served: [1] })
+
+      // The replies to the first round say nothing about the second.
+      n1.read()
+      network.loseAll()
+      n1.ignoreResults()
+
+      n1.handle(heartbeatTimeout)
+      n1.assertSent("Confirm", { to: ["n2", "n3"], round: nthRound(n1, 2) })
     })
   })
 

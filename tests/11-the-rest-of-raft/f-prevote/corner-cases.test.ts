@@ -35,7 +35,10 @@ const similarNames = ["n1", "n2", "n3", "n4", "n22"]
 
 group("11f", "Corner cases of pre-vote and check-quorum", () => {
   test("11f.72", "a server still ignores candidates after a reply has told it of a newer term", { rules: [40] }, () => {
-    startingAs(follower({ chapters }), (n1) => {
+    startingAs(followerOfSilentLeader({ chapters }), (n1) => {
+      // n1 hears from its leader for the second time, after a silence.
+      n1.handle(appendEntriesFrom("n2"))
+      n1.handle(minimumElectionTimeout)
       n1.handle(appendEntriesFrom("n2"))
       n1.learnOfNewerTerm()
       assertIgnoresCandidates(n1)

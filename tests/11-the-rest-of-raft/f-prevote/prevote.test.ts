@@ -72,6 +72,10 @@ group("11f", "Pre-vote", () => {
         n1.handle(electionTimeout)
         n1.assertSent("PreVote", { to: ["n2", "n3"], term: 6, proposedTerm: 7 })
         n1.assertState({ currentTerm: 6 })
+
+        // Nobody replies, so n1 asks for the same term again.
+        n1.handle(electionTimeout)
+        n1.assertSent("PreVote", { to: ["n2", "n3"], term: 6, proposedTerm: 7 })
       })
     },
   )
