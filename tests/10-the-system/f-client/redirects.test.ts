@@ -16,7 +16,6 @@ import { ScriptedServer } from "../support/client/resp.ts"
 const leaderSequence = [
   { leader: 1, others: "redirect to it" },
   { leader: 2, others: "redirect to it" },
-  { leader: 1, others: "redirect to it" },
   { leader: 0, others: "redirect to it" },
   { leader: 1, others: "reply CLUSTERDOWN" },
   { leader: 2, others: "are down" },
@@ -47,7 +46,7 @@ group("10f", "The client", () => {
 
         const list = addresses.map(({ host, port }) => `${host}:${port}`).join(", ")
         let scenario = `once: ${once}; the servers are ${list}; the client is given the first ${knownCount}`
-        for (const [turn, { leader, others }] of leaderSequence.entries()) {
+        for (const { leader, others } of leaderSequence) {
           if (!once && others === "are down") continue // without a session, a broken connection may end the command
 
           let misdirected = 0
@@ -70,15 +69,7 @@ group("10f", "The client", () => {
           scenario += `\nserver ${leader + 1} leads, and the others ${others}; two commands`
           const increment = () => awaiting(`a reply (${scenario})`, client.command("INCR", "n").catch(errorNameOf))
           answer = "-ERR no\r\n"
-          const begin = performance.now()
           assertMatches(await increment(), error("ERR no"), `${scenario}\nthe first, which gets an error reply`)
-
-          // In the first turn, a client that opens its session early may be redirected to a server that isn't up yet.
-          // On a busy machine, the client may have given up on the leader after a second.
-          const wasQuick = performance.now() - begin < 800
-          if (turn > 0 && wasQuick && others === "redirect to it") {
-            assertEqual(misdirected, 1, `${scenario}\nhow often the first was sent to another server`)
-          }
 
           misdirected = 0
           answer = ":1\r\n"

@@ -240,6 +240,30 @@ group("10f", "The client", () => {
         )
       }),
   )
+
+  test("10f.38", "the client follows a redirect to a server that has led before", { rules: [33] }, ({ after }) =>
+    inVirtualTime(after, async (time) => {
+      const start = () => ScriptedServer.start(after, () => ":1\r\n")
+      const [other, first, second] = [await start(), await start(), await start()]
+      const client = connectClient(after, { ...addressesOf(other, first, second), once: false })
+
+      let redirects = 0
+      for (const leader of [first, second, first]) {
+        const redirect = (): string => {
+          redirects++
+          return moved(leader.address)
+        }
+        for (const server of [other, first, second]) server.script = server === leader ? () => ":1\r\n" : redirect
+
+        redirects = 0
+        await timeIncrement(time, client, "n")
+      }
+
+      const scenario =
+        "once: false; servers 2, 3 and 2 of three lead in turn, and the others redirect; an INCR each time"
+      assertEqual(redirects, 1, `${scenario}\nhow often the last was redirected`)
+    }),
+  )
 })
 
 const addressesOf = (...servers: readonly ScriptedServer[]) => ({ addresses: servers.map(({ address }) => address) })
