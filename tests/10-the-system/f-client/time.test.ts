@@ -244,7 +244,9 @@ group("10f", "The client", () => {
   test("10f.38", "the client follows a redirect to a server that has led before", { rules: [33] }, ({ after }) =>
     inVirtualTime(after, async (time) => {
       const start = () => ScriptedServer.start(after, () => ":1\r\n")
-      const [other, first, second] = [await start(), await start(), await start()]
+      const other = await start()
+      const first = await start()
+      const second = await start()
       const client = connectClient(after, { ...addressesOf(other, first, second), once: false })
 
       let redirects = 0
