@@ -82,7 +82,7 @@ export async function runProgram(edition: Edition, args: readonly string[], effo
     moveOlderBackups()
 
     if (args.length > 0) {
-      await createProgram(edition, effort).parseAsync(args, { from: "user" })
+      await createProgram(edition, effort).parseAsync(withCommand(args), { from: "user" })
     } else {
       const { overview } = await import("./commands/learn/overview.ts")
       print(overview())
@@ -96,6 +96,12 @@ export async function runProgram(edition: Edition, args: readonly string[], effo
     process.exitCode = error instanceof UsageError ? error.exitCode : 1
     process.stderr.write(`workshop: ${describeError(error)}\n`)
   }
+}
+
+/** `npm start 4` runs `workshop 4`, so a project's number in place of a command means `workshop start 4`. */
+function withCommand(args: readonly string[]): readonly string[] {
+  const beginsWithProject = /^\d/.test(args[0] ?? "")
+  return beginsWithProject ? ["start", ...args] : args
 }
 
 function describeError(error: unknown): string {

@@ -3,13 +3,14 @@ import { ownServer, pagePathOf } from "../../course/exercises.ts"
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import { bold, cyan, wrap } from "../../lib/text/style.ts"
-import { isDone, isExerciseDone, isStarted } from "../../test-runner/progress/progress.ts"
+import { chosenStage, isDone, isExerciseDone, isStarted } from "../../test-runner/progress/progress.ts"
 
 /** Whether to offer the server before the student begins `next`. That is right after project 7. */
 export function isOwnServerDue(next: Stage): boolean {
   const { stage } = ownServer
   const isRightTime = next.n === stage.n + 1
-  if (!isRightTime || isStarted(next) || isInAnotherLanguage(stage)) return false
+  const hasGoneOn = isStarted(next) || next === chosenStage()
+  if (!isRightTime || hasGoneOn || isInAnotherLanguage(stage)) return false
 
   return isDone(stage) && !isExerciseDone(ownServer)
 }

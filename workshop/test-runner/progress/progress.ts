@@ -1,5 +1,5 @@
 /** Which projects the student has started and finished, and which one a command means by default. */
-import { passingMilestones, savedResult } from "./saved-results.ts"
+import { passingMilestones, saveChoice, savedChoice, savedResult } from "./saved-results.ts"
 import { isComplete, splitRequired } from "../../course/required.ts"
 import { modifiedAt } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf, ownFiles } from "../../course/project-files.ts"
@@ -106,8 +106,31 @@ export function lastEditedStage(): Stage | undefined {
   return started.toSorted((a, b) => editedAt(a) - editedAt(b)).at(-1)
 }
 
-/** The project to work on: the one that was edited last, until it is done. */
+function lastEditAt(): number {
+  const latest = lastEditedStage()
+  return latest ? editedAt(latest) : 0
+}
+
+/** Makes a project the current one until the next edit. It does not count as started for that: see ADR 9. */
+export function chooseStage({ n }: Stage): void {
+  saveChoice({ project: n, lastEditAt: lastEditAt() })
+}
+
+/**
+ * The project that the student has chosen, unless they have edited a project since. This compares only the times of
+ * files with each other, because a shared folder's clock may differ from ours.
+ */
+export function chosenStage(): Stage | undefined {
+  const choice = savedChoice()
+  if (!choice || lastEditAt() > choice.lastEditAt) return undefined
+  return stages.find(({ n }) => n === choice.project)
+}
+
+/** The project to work on: the one that the student has chosen, or else the one edited last, until it is done. */
 export function currentStage(): Stage | undefined {
+  const chosen = chosenStage()
+  if (chosen) return chosen
+
   const latest = lastEditedStage()
   return latest && isInProgress(latest) ? latest : stageAfter(latest)
 }

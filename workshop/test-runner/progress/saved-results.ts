@@ -1,6 +1,6 @@
 /**
- * Stores each project's last result on the student's own projects, the hints shown and the levels won, in
- * `.workshop/memory.json`.
+ * Stores each project's last result on the student's own projects, the project that they have chosen, the hints shown
+ * and the levels won, in `.workshop/memory.json`.
  */
 import * as z from "zod"
 import { join, readText, writeAtomically } from "#host/files"
@@ -66,9 +66,17 @@ const resultSchema = z.object({
   passed: z.array(passedMilestone),
 })
 
+/** The project that the student last turned to without editing it, as with `workshop start N`. */
+const choiceSchema = z.object({
+  project: z.number(),
+  /** The modification time of the student's newest file when they chose, or 0 if they had none. */
+  lastEditAt: z.number(),
+})
+
 /** A field in a format that this release cannot read is ignored, and the other fields are kept. */
 const schema = z.object({
   results: z.record(z.string(), resultSchema).catch({}),
+  choice: choiceSchema.optional().catch(undefined),
   /** How many hints have been shown for the test that was last asked about. */
   hints: z.record(z.string(), z.object({ test: z.string(), shown: z.number() })).catch({}),
   /** The ids of the game's levels that have been won. */
@@ -76,6 +84,7 @@ const schema = z.object({
 })
 
 type SavedState = z.infer<typeof schema>
+type Choice = z.infer<typeof choiceSchema>
 type Result = z.infer<typeof resultSchema>
 export type ShownFailure = NonNullable<Result["shownFailure"]>
 
@@ -243,6 +252,12 @@ export function recordHintShown({ n }: Stage, test = ""): number {
   const shown = hints[n]?.test === test ? hints[n].shown : 0
   save({ ...rest, hints: { ...hints, [n]: { test, shown: shown + 1 } } })
   return shown
+}
+
+export const savedChoice = (): Choice | undefined => load().choice
+
+export function saveChoice(choice: Choice): void {
+  save({ ...load(), choice })
 }
 
 export const wonLevels = (): readonly string[] => load().won

@@ -9,6 +9,7 @@ import { hasReference } from "../../../course/sealed/kit-info.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { savedResult } from "../../../test-runner/progress/saved-results.ts"
 import {
+  chosenStage,
   currentStage,
   hasStartedNothing,
   isDone,
@@ -18,6 +19,7 @@ import {
 import { planningStage, stages, type Stage } from "../../../course/stages.ts"
 import { languageFor } from "../../../test-runner/progress/language.ts"
 import { formatChallengesWon } from "../../report/challenges.ts"
+import { formatCompletion } from "../../report/completion.ts"
 import { formatCourseEnd } from "../../report/course-end.ts"
 import { formatFirstStep } from "./start.ts"
 import { bold, cyan, dim, formatList, green, icon, wrap, yellow } from "../../../lib/text/style.ts"
@@ -89,7 +91,7 @@ function formatPages(current: Stage | undefined, point: StoppingPoint | undefine
   if (!current) return []
 
   const lastEdited = lastEditedStage()
-  const finished = lastEdited === current ? undefined : lastEdited
+  const finished = lastEdited && lastEdited !== current && isDone(lastEdited) ? lastEdited : undefined
   const review = finished && reviewOf(finished)
   const lesson = point && (point.step ?? readSpec(current)).path
 
@@ -120,7 +122,7 @@ function formatTimetable(days: readonly number[], dayOfFinished: number | undefi
   return [formatSuggestion(`The rest of day ${dayOfFinished}:`, cyan(pageOfDay(dayOfFinished))), ...ahead]
 }
 
-/** Suggests the book, and to a beginner also the introduction and a way past the warm-up. */
+/** Suggests the book, and to a beginner also the introduction, the tutor and a way past the warm-up. */
 function formatSuggestions(current: Stage | undefined): readonly string[] {
   const lines: string[] = []
   const suggest = (question: string, answer: string) => lines.push(formatSuggestion(question, answer))
@@ -128,6 +130,7 @@ function formatSuggestions(current: Stage | undefined): readonly string[] {
   suggest("Read it in your browser:", cyan("npx workshop book"))
   if (hasStartedNothing()) {
     suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
+    suggest("Using a coding assistant?", `${cyan("npx workshop tutor")} ${dim("asks it to teach, not to solve")}`)
   }
   if (canSkipWarmUp(current)) suggest("Want to skip the warm-up?", cyan("npx workshop start 4"))
 
@@ -168,6 +171,9 @@ function formatState(stage: Stage, started: boolean): string {
 function formatNextStep(stage: Stage | undefined, point: StoppingPoint | undefined): string {
   if (!stage) return wrap(formatCourseEnd(), 0)
   if (isOwnServerDue(stage)) return formatOwnServerOffer(stage)
+
+  const isBackInFinished = stage === chosenStage() && isDone(stage) && point?.kind === "nothing open"
+  if (isBackInFinished) return formatCompletion(stage, undefined)
   if (point) return formatHowToResume(stage, point)
 
   const language = languageFor(stage)

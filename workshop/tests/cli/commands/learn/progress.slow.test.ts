@@ -36,6 +36,65 @@ describe("the next project", () => {
   })
 })
 
+describe("a project that was chosen with start", () => {
+  const server = "projects/01-kv-server/kv.ts"
+
+  test.each(["start 4", "4"])("is the current one after `%s`, but nothing counts as skipped yet", async (command) => {
+    student.touch(server)
+    await student.succeeds(command)
+
+    const overview = await student.overview()
+    expect(overview).toMatch(/▶ +4 [^]*first step in project 4/)
+    expect(overview).not.toMatch(/skipped|review/)
+    expect(await student.succeeds("hint")).toContain("The log")
+    expect(await student.fails("test", { failing: { "4a.1": notWritten("lastIndex") } })).toContain("4a.1")
+  })
+
+  test("gives way to the next edit in another project", async () => {
+    await student.succeeds("start 9")
+    student.touch(server)
+
+    expect(currentStage()?.n).toBe(1)
+  })
+
+  test("gives way to the next project once it is written, and can be chosen again", async () => {
+    await student.succeeds("start 4")
+    await student.finish("04-the-log")
+    expect(currentStage()?.n).toBe(5)
+
+    await student.succeeds("start 4")
+    expect(await student.overview()).toMatch(/▶ +4 [^]*Project 4 is done\. Next: npx workshop start 5/)
+  })
+
+  test("is not chosen if the command is refused", async () => {
+    await student.isRefused("start 4 --language cobol")
+    expect(currentStage()?.n).toBe(1)
+  })
+
+  test("ends the offer of a server of one's own", async () => {
+    student.touch("projects/07-leader-election/index.ts")
+    await student.succeeds("test 7", { failing: { "7j.1": notWritten("startServer") } })
+    await student.succeeds("start 8")
+
+    expect(await student.overview()).toContain("first step in project 8")
+
+    await student.succeeds("start 7j")
+    expect(await student.overview()).toMatch(/▶ +7 [^]*write your own server/)
+  })
+})
+
+test("a reset leaves the current project as it was", async () => {
+  student.touch("projects/01-kv-server/kv.ts")
+  await student.succeeds("start 9")
+  student.touch(log)
+
+  await student.succeeds("reset 4 --yes")
+  expect(currentStage()).toBe(logStage)
+
+  await student.succeeds("reset 1 --yes")
+  expect(currentStage()).toBe(logStage)
+})
+
 test("a way past the warm-up is offered until the warm-up is done, or a later project is begun", async () => {
   const offer = /warm-up\? +npx workshop start 4/
 
