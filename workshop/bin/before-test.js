@@ -1,4 +1,4 @@
-// `npm test` runs this file first. If the packages are not installed, it says so more clearly than the shell would.
+// `npm test` runs this file before Vitest. If a package is missing, it says so more clearly than the shell would.
 import { requireDevelopmentPackages, requireSetup } from "./setup.js"
 
 requireSetup()

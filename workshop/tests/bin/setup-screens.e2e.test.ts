@@ -8,6 +8,7 @@ import { makeFolder } from "../helpers/folder.ts"
 
 describe("a wrong setup is refused, with what to do about it", () => {
   const manifest = { type: "module", engines: { node: ">=20.19" }, dependencies: { commander: "14.0.3" } }
+  const lockfileFor = (dependencies: object): string => JSON.stringify({ packages: { "": { dependencies } } })
   const finished = { "node_modules/.package-lock.json": "{}" }
   const installed = {
     ...finished,
@@ -15,7 +16,11 @@ describe("a wrong setup is refused, with what to do about it", () => {
   }
 
   function run(script: string, files: Readonly<Record<string, string>>, env: NodeJS.ProcessEnv = {}) {
-    const folder = makeFolder({ "package.json": JSON.stringify(manifest), ...files })
+    const folder = makeFolder({
+      "package.json": JSON.stringify(manifest),
+      "package-lock.json": lockfileFor(manifest.dependencies),
+      ...files,
+    })
     cpSync(join(root, "workshop/bin"), join(folder, "workshop/bin"), { recursive: true })
 
     const { status, stderr } = spawnSync(process.execPath, [join(folder, "workshop/bin", script)], {
@@ -35,6 +40,14 @@ describe("a wrong setup is refused, with what to do about it", () => {
     ["a package is damaged", { ...installed, "node_modules/commander/package.json": '{ "vers' }],
     ["a package has another version", { ...installed, "node_modules/commander/package.json": "{}" }],
     ["the packages are for another system", installed],
+    [
+      "an update of release 7.0 has replaced package.json, and kept the lockfile",
+      {
+        ...finished,
+        "package-lock.json": lockfileFor({ commander: "14.0.2" }),
+        "node_modules/commander/package.json": '{ "version": "14.0.2" }',
+      },
+    ],
   ])("%s", (_, files) => {
     const refusal = run("workshop.js", files)
 

@@ -27,7 +27,7 @@ export function WorkButtons({ session }: SessionProps) {
 function DownloadDialog({ session }: SessionProps) {
   const files = session.work.changedFiles
   const paths = Object.keys(files)
-  const commands = [...data.cloneCommands, "npm ci", `tar -xf ${archiveName}`, "npm start"]
+  const commands = [...data.cloneCommands, `tar -xf ${archiveName}`, "npm start"]
 
   return (
     <>

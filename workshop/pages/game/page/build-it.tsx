@@ -47,13 +47,11 @@ export function BuildIt({ project = 1 }: ProjectProps) {
     <Panel name="Now build it">
       <h2>Your first step</h2>
       <p>
-        You need <a href="https://nodejs.org/">Node.js</a> 20.19 or later. Run these commands in your clone of the
+        You need <a href="https://nodejs.org/">Node.js</a> 20.19 or later. Run this command in your clone of the
         course's repository:
       </p>
-      <pre class="commands">{"npm ci\nnpm start"}</pre>
-      <p>
-        The last one shows you a few lines of code to write. After that, your own database answers its first client.
-      </p>
+      <pre class="commands">npm start</pre>
+      <p>It shows you a few lines of code to write. After that, your own database answers its first client.</p>
       <p>
         To see what lies ahead, <a href={page}>read project {project}</a>.
       </p>

@@ -107,7 +107,7 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
   await waitForText(page, new RegExp(`${levels.length} levels.* ${levels.length} stars`))
 
   await page.getByRole("button", { name: "Now build it" }).tap()
-  await waitForText(page, /npm ci\s+npm start/)
+  await waitForText(page, /npm start/)
 })
 
 /**
