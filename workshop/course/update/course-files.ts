@@ -9,7 +9,7 @@ import { isPlan, parseRecord, recordPath } from "../skeletons.ts"
 import { kitFile } from "../stages.ts"
 import { has, versionsIn, toFileVersions, treeOf, type FileVersion, type FileVersions } from "./git-files.ts"
 
-interface CourseFiles {
+export interface CourseFiles {
   /** What a student who has changed nothing should have, by path. */
   readonly latest: ReadonlyMap<string, FileVersion>
   /**

@@ -7,8 +7,9 @@ import { join, parse, posix } from "node:path"
 import { git } from "../../lib/git.ts"
 import { languages } from "../project-files.ts"
 import { stages } from "../stages.ts"
-import { isNeeded, readCourseFiles } from "./course-files.ts"
-import { has, versionsIn, treeOf, type FileVersion } from "./git-files.ts"
+import { isNeeded, readCourseFiles, type CourseFiles } from "./course-files.ts"
+import { has, versionsIn, treeOf, type FileVersion, type FileVersions } from "./git-files.ts"
+import { lockfile, manifest, packagesToInstall } from "./packages.ts"
 
 export interface UpdatePlan {
   /** The new version of each file to replace, by path. `undefined` means that the file is removed. */
@@ -20,6 +21,8 @@ export interface UpdatePlan {
    * once, by the update that brings its new skeleton.
    */
   readonly keptWork: readonly string[]
+  /** If package.json is kept: the course's packages that it lacks, such as `dequal@2.0.3`. */
+  readonly missingPackages: readonly string[]
   /** Files whose changes on the course's `main` are not the course's own, and are not taken. */
   readonly modifiedOnMain: readonly string[]
 }
@@ -33,9 +36,6 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   const courseFiles = readCourseFiles(repository, course)
   const latest = withLanguages(repository, courseFiles.latest)
   const history = withLanguages(repository, courseFiles.history)
-  const committed = treeOf(repository, "HEAD")
-  const workingFiles = onDisk(repository, [...history.keys()])
-  const copies = [committed, stagedIn(repository), workingFiles]
 
   // The versions that this repository has already seen: those committed on its own branch, those in the course's first
   // commit, and the skeletons that earlier updates have merged in.
@@ -46,26 +46,26 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
     versionsIn(repository, ["--full-history", "HEAD", "--", "projects", "workshop/languages"]),
   )
 
+  const stateOf = compareWithCourse(repository, { latest, history }, committedHere)
   const changes = new Map<string, FileVersion | undefined>()
   const kept: string[] = []
   const keptWork: string[] = []
 
-  for (const [path, known] of history) {
+  for (const path of history.keys()) {
     const wanted = latest.get(path)
-    const localHashes = copies.map((copy) => copy.get(path)?.hash)
-    if (localHashes.every((hash) => hash === wanted?.hash)) continue
+    const state = stateOf(path)
+    if (state === "up to date") continue
 
-    const isChanged = localHashes.some((hash) => hash !== undefined && hash !== wanted?.hash && !known.has(hash))
-    const isDeleted = !workingFiles.has(path) && committedHere.has(path) && !isNeeded(path)
-    if (isGenerated(path) || !(isChanged || isDeleted)) {
+    const isNew = wanted !== undefined && !has(firstRelease, path, wanted) && !has(committedHere, path, wanted)
+    if (path === lockfile) {
+      if (takesLockfile(stateOf(manifest), isNew || state === "outdated")) changes.set(path, wanted)
+    } else if (state === "outdated" || isGenerated(path)) {
       changes.set(path, wanted)
-      continue
+    } else if (isNew) {
+      // The local file stays. It is listed only if the course has a version that this repository never had.
+      if (!isSkeleton(path)) kept.push(path)
+      else if (!has(fetched, path, wanted)) keptWork.push(path)
     }
-
-    // The local file stays. It is listed only if the course has a version that this repository never had.
-    if (!wanted || has(firstRelease, path, wanted) || has(committedHere, path, wanted)) continue
-    if (!isSkeleton(path)) kept.push(path)
-    else if (!has(fetched, path, wanted)) keptWork.push(path)
   }
 
   for (const [path, wanted] of changes) {
@@ -75,7 +75,38 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
     if (wanted) kept.push(path)
   }
 
-  return { changes, kept, keptWork, modifiedOnMain: courseFiles.modifiedOnMain }
+  const missingPackages = kept.includes(manifest) ? packagesToInstall(repository, course) : []
+  return { changes, kept, keptWork, missingPackages, modifiedOnMain: courseFiles.modifiedOnMain }
+}
+
+/** A file is `outdated` if it is an earlier version from the course, and `own` if somebody changed or deleted it. */
+type FileState = "up to date" | "outdated" | "own"
+
+/** @param committedHere  the versions that were committed on the repository's own branch */
+function compareWithCourse(
+  repository: string,
+  { latest, history }: Pick<CourseFiles, "latest" | "history">,
+  committedHere: FileVersions,
+): (path: string) => FileState {
+  const workingFiles = onDisk(repository, [...history.keys()])
+  const copies = [treeOf(repository, "HEAD"), stagedIn(repository), workingFiles]
+
+  return (path) => {
+    const otherHashes = copies.map((copy) => copy.get(path)?.hash).filter((hash) => hash !== latest.get(path)?.hash)
+    if (otherHashes.length === 0) return "up to date"
+
+    const isChanged = otherHashes.some((hash) => hash !== undefined && history.get(path)?.has(hash) !== true)
+    const isDeleted = !workingFiles.has(path) && committedHere.has(path) && !isNeeded(path)
+    return isChanged || isDeleted ? "own" : "outdated"
+  }
+}
+
+/**
+ * The lockfile must fit package.json, so it stays or goes with that file. A change to the lockfile alone does not count
+ * as work, since each version of npm writes it a little differently.
+ */
+function takesLockfile(manifestState: FileState, hasCourseChangedIt: boolean): boolean {
+  return manifestState === "outdated" || (manifestState === "up to date" && hasCourseChangedIt)
 }
 
 /**

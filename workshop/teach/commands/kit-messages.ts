@@ -36,16 +36,13 @@ export function formatNewKit(out: string, contents: KitContents, { size, problem
     `${icon.pass} ${bold(out)} ` + dim(`(${count(size, "file")})`),
     ...facts.map((fact) => `  ${wrap(fact, 4)}`),
     `  ${history}`,
-    `\nTo try it, clone ${isFarAway ? out : relativeOut}, and run ${cyan("npm ci")} and ${cyan("npm start")} in the clone.`,
+    `\nTo try it, clone ${isFarAway ? out : relativeOut}, and run ${cyan("npm start")} in the clone.`,
     "Do not solve projects in the kit itself, since students get what you commit there.",
   ]
 }
 
-export function formatKitUpdate(
-  out: string,
-  hasSuites: boolean,
-  { changes, kept, commit }: KitUpdate,
-): readonly string[] {
+export function formatKitUpdate(out: string, hasSuites: boolean, update: KitUpdate): readonly string[] {
+  const { changes, kept, commit } = update
   const lines = [
     changes.size === 0
       ? "The kit is up to date."
@@ -55,7 +52,7 @@ export function formatKitUpdate(
   const changesSite = [...changes.keys()].some((path) => /^(docs|projects)\//.test(path))
   if (changesSite) lines.push(`If you host the website, build it again: ${cyan(formatSiteCommand(hasSuites))}`)
 
-  if (kept.length > 0) lines.push(...formatKept(kept, commit), `Run these commands in ${out}`)
+  if (kept.length > 0) lines.push(...formatKept(update, commit), `Run these commands in ${out}`)
   return lines
 }
 

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs"
 import { join, posix } from "node:path"
 import * as z from "zod"
 import { editorGuide } from "../../pages/book/pages.ts"
+import { settingsPath, settingsText } from "../../course/editor-settings.ts"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
 import { adaptedRecord, readSkeletons, recordPath } from "../../course/skeletons.ts"
 import { raftStages, referenceFolders, stages, type Stage } from "../../course/stages.ts"
@@ -96,6 +97,7 @@ export function plainFiles(sealed: SealedParts): Files {
   // Git must not change line endings in sealed files.
   files.set(".gitattributes", `${read(".gitattributes").trimEnd()}\nsealed/** binary linguist-generated\n`)
   files.set("package.json", packageFor(read("package.json"), sealed))
+  files.set(settingsPath, settingsText)
 
   const facts = ["kit", sealed.suites ? "suites" : "no suites", sealed.references ? "solutions" : "no solutions"]
   for (const path of templated) files.set(path, renderTemplate(path, facts))
@@ -216,13 +218,16 @@ function onlyKept(versions: Readonly<Record<string, string>>): Record<string, st
 /** The kit's `package.json`: fewer packages and different scripts. */
 function packageFor(text: string, { suites }: SealedParts): string {
   const { dependencies, devDependencies, ...rest } = packageJson.parse(JSON.parse(text))
+  const install = "node workshop/bin/install.js"
+  const test = suites ? "node workshop/bin/workshop.js test" : "node workshop/bin/before-test.js && vitest run"
+
   const forKit = {
     ...rest,
     description: "Build the Raft consensus algorithm in TypeScript, in eleven projects (student copy)",
     scripts: {
       preinstall: "node workshop/bin/preinstall.js",
-      start: "node workshop/bin/workshop.js",
-      test: suites ? "node workshop/bin/workshop.js test" : "vitest run",
+      start: `${install} && node workshop/bin/workshop.js`,
+      test: `${install} && ${test}`,
       typecheck: "node node_modules/typescript-7/bin/tsc -p projects",
       lint: "eslint projects",
       format: "prettier --write projects",

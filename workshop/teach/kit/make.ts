@@ -45,7 +45,7 @@ export async function makeKit(out: string, contents: KitContents): Promise<NewKi
 }
 
 /** The files that were updated, and those that were kept although there is a newer version. */
-export interface KitUpdate extends Pick<UpdatePlan, "changes" | "kept"> {
+export interface KitUpdate extends Pick<UpdatePlan, "changes" | "kept" | "missingPackages"> {
   /** The commit that has the newly generated files. */
   readonly commit: string
 }
@@ -62,7 +62,7 @@ export async function updateKit(out: string, contents: KitContents): Promise<Kit
     const files = await writeNewKit(folder, contents)
     const commit = commitKitFiles(out, folder, files)
     const isGenerated = (path: string): boolean => path === kitFile || /^(workshop|sealed|solutions)\//.test(path)
-    const { changes, kept } = applyUpdate(out, commit, isGenerated)
+    const { changes, kept, missingPackages } = applyUpdate(out, commit, isGenerated)
 
     // `kept` leaves out skeletons that were edited, because students are meant to edit them. But if the instructor has
     // edited a skeleton in the kit, they must be told that it did not get the correction. So add the files in
@@ -71,7 +71,7 @@ export async function updateKit(out: string, contents: KitContents): Promise<Kit
     const skippedCorrections = changedProjectFiles(out, `${commit}^`, commit).filter((path) =>
       outdatedInKit.includes(path),
     )
-    return { changes, kept: [...new Set([...kept, ...skippedCorrections])], commit }
+    return { changes, kept: [...new Set([...kept, ...skippedCorrections])], missingPackages, commit }
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

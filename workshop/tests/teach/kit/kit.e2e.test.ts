@@ -44,7 +44,7 @@ let newStudent: () => Repository
 
 beforeAll(async () => {
   addPrivateFiles(instructor)
-  await instructor.expectSuccess(`kit ${kitFolder}`, "npm ci")
+  await instructor.expectSuccess(`kit ${kitFolder}`, "npm start")
 
   files = filesIn(".", kitFolder).filter((path) => !path.startsWith(".git/"))
   newStudent = await studentsOf(kitFolder)
@@ -282,7 +282,8 @@ test("a student is told when a command is not in the kit", async () => {
 
   await student.expectUsageError("kit elsewhere --without tests", /^workshop: .*instructor/)
   await student.expectUsageError("exam make students.csv", /^workshop: .*instructor/)
-  await student.expectSuccess("tutor", "AGENTS.md")
+  await student.expectSuccess("tutor", /AGENTS\.md\.\n$/)
+  expect(student.read(".vscode/settings.json")).toContain("inlineSuggest")
 })
 
 test("a student can hunt a ticket, about which no readable file has anything to say", async () => {

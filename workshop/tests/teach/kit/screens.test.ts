@@ -27,12 +27,14 @@ describe("kit", () => {
   })
 
   test("has updated a page, and kept a file of the instructor's", () => {
-    const update = { changes: changesTo("docs/learn/README.md"), kept: ["README.md"], commit }
+    const update = { changes: changesTo("docs/learn/README.md"), kept: ["README.md"], missingPackages: [], commit }
     expect(screen(formatKitUpdate(folder, false, update))).toMatchSnapshot()
   })
 
   test("has found nothing to update", () => {
-    expect(screen(formatKitUpdate(folder, true, { changes: changesTo(), kept: [], commit }))).toMatchSnapshot()
+    expect(
+      screen(formatKitUpdate(folder, true, { changes: changesTo(), kept: [], missingPackages: [], commit })),
+    ).toMatchSnapshot()
   })
 })
 
@@ -41,6 +43,7 @@ describe("update", () => {
     changes: changesTo(),
     kept: [],
     keptWork: [],
+    missingPackages: [],
     modifiedOnMain: [],
     address: "https://example.org/raft-course.git",
     isAddressGuessed: false,
@@ -55,6 +58,10 @@ describe("update", () => {
       { changes: changesTo("package-lock.json"), released: parseStages("4") },
     ],
     ["could apply no correction", { kept: ["README.md"], keptWork: ["projects/04-the-log/index.ts"] }],
+    [
+      "has kept a student's package.json and editor settings",
+      { kept: [".vscode/settings.json", "package.json"], missingPackages: ["dequal@2.0.3", "tar@7.0.0"] },
+    ],
     ["has found a classmate's work on main", { modifiedOnMain: ["projects/04-the-log/index.ts"] }],
   ])("%s", (_, result) => {
     expect(screen(formatUpdate({ ...nothingNew, ...result }))).toMatchSnapshot()

@@ -1,0 +1,29 @@
+/** The two files that list the packages, and what a repository lacks if it has kept its own. */
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import * as z from "zod"
+import { git } from "../../lib/git.ts"
+
+export const manifest = "package.json"
+export const lockfile = "package-lock.json"
+
+const versionsByName = z.record(z.string(), z.string()).default({})
+const manifestSchema = z.object({ dependencies: versionsByName, devDependencies: versionsByName })
+
+function packagesIn(text: string): Readonly<Record<string, string>> {
+  const { dependencies, devDependencies } = manifestSchema.parse(JSON.parse(text))
+  return { ...dependencies, ...devDependencies }
+}
+
+/**
+ * The course's packages that a repository's own package.json lacks, or has in another version.
+ * @param course  the course's latest commit
+ * @returns arguments for `npm install`, such as `dequal@2.0.3`
+ */
+export function packagesToInstall(repository: string, course: string): readonly string[] {
+  const wanted = packagesIn(git(repository, ["cat-file", "blob", `${course}:${manifest}`]))
+  const own = packagesIn(readFileSync(join(repository, manifest), "utf8"))
+
+  const different = Object.entries(wanted).filter(([name, version]) => own[name] !== version)
+  return different.map(([name, version]) => `${name}@${version}`)
+}

@@ -1,0 +1,60 @@
+/** Tests that an update leaves a package.json and a lockfile that fit together. */
+import { rmSync } from "node:fs"
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { lockfile, manifest } from "../../course/update/packages.ts"
+import { writeFiles } from "../../lib/files.ts"
+import { commit, read, startClass, update, type Texts } from "./small-course.ts"
+
+const pairFor = (dependencies: Texts) => ({
+  [manifest]: JSON.stringify({ dependencies }),
+  [lockfile]: JSON.stringify({ locked: dependencies }),
+})
+
+const first = pairFor({ dequal: "2.0.2", zod: "4.0.0" })
+const second = pairFor({ dequal: "2.0.3", zod: "4.0.0", tar: "7.0.0" })
+
+const pairIn = (student: string) => ({ [manifest]: read(student, manifest), [lockfile]: read(student, lockfile) })
+
+function enrol() {
+  const { host, clone } = startClass()
+  commit(host, first)
+  return { host, student: clone() }
+}
+
+const write = (student: string, files: Texts): void => writeFiles(student, Object.entries(files))
+
+test.each<[string, (student: string) => void]>([
+  ["rewritten", (student) => write(student, { [lockfile]: "by another npm" })],
+  ["rewritten and committed", (student) => commit(student, { [lockfile]: "by another npm" })],
+  ["deleted", (student) => rmSync(join(student, lockfile))],
+])("a lockfile that was %s stays until the course has new packages", (_, change) => {
+  const { host, student } = enrol()
+  change(student)
+  expect(update(student).changes.size).toBe(0)
+
+  commit(host, second)
+  expect(update(student)).toMatchObject({ kept: [], missingPackages: [] })
+  expect(pairIn(student)).toEqual(second)
+})
+
+test("a lockfile that an earlier update has left behind is replaced", () => {
+  const { host, student } = enrol()
+  commit(host, second)
+  commit(student, { [manifest]: second[manifest], [lockfile]: "by another npm" })
+
+  update(student)
+  expect(pairIn(student)).toEqual(second)
+})
+
+test.each([
+  ["added a package", pairFor({ dequal: "2.0.2", zod: "4.0.0", "left-pad": "^1.3.0" })],
+  ["edited only package.json", { ...first, [manifest]: `${first[manifest]}\n` }],
+])("a student who has %s keeps both files, and is told what to install", (_, own) => {
+  const { host, student } = enrol()
+  write(student, own)
+  commit(host, second)
+
+  expect(update(student)).toMatchObject({ kept: [manifest], missingPackages: ["dequal@2.0.3", "tar@7.0.0"] })
+  expect(pairIn(student)).toEqual(own)
+})
