@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { git } from "../../lib/git.ts"
+import { tryGit } from "../../lib/git.ts"
+import { cyan } from "../../lib/text/style.ts"
 
 export const manifest = "package.json"
 export const lockfile = "package-lock.json"
@@ -17,13 +18,19 @@ function packagesIn(text: string): Readonly<Record<string, string>> {
 
 /**
  * The course's packages that a repository's own package.json lacks, or has in another version.
- * @param course  the course's latest commit
+ * @param course  a commit of the course. If git does not have it, nothing is known to be missing
  * @returns arguments for `npm install`, such as `dequal@2.0.3`
  */
 export function packagesToInstall(repository: string, course: string): readonly string[] {
-  const wanted = packagesIn(git(repository, ["cat-file", "blob", `${course}:${manifest}`]))
+  const wanted = packagesIn(tryGit(repository, ["cat-file", "blob", `${course}:${manifest}`]) ?? "{}")
   const own = packagesIn(readFileSync(join(repository, manifest), "utf8"))
 
   const different = Object.entries(wanted).filter(([name, version]) => own[name] !== version)
   return different.map(([name, version]) => `${name}@${version}`)
+}
+
+/** This one command changes package.json and the lockfile together, and loses nothing that the student has added. */
+export function formatHowToInstall(packages: readonly string[]): readonly string[] {
+  const command = cyan(`npm install --save-exact ${packages.join(" ")}`)
+  return ["Your package.json lacks the course's latest packages. To get them, and keep your own, run:", `  ${command}`]
 }

@@ -4,7 +4,11 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { lockfile, manifest } from "../../course/update/packages.ts"
 import { writeFiles } from "../../lib/files.ts"
+import { git } from "../../lib/git.ts"
+import { SharedClone } from "../helpers/clone.ts"
 import { commit, read, startClass, update, type Texts } from "./small-course.ts"
+
+const wholeCourse = new SharedClone()
 
 const pairFor = (dependencies: Texts) => ({
   [manifest]: JSON.stringify({ dependencies }),
@@ -57,4 +61,17 @@ test.each([
 
   expect(update(student)).toMatchObject({ kept: [manifest], missingPackages: ["dequal@2.0.3", "tar@7.0.0"] })
   expect(pairIn(student)).toEqual(own)
+})
+
+test("the command says what to install if it imports a package that a student's package.json lacks", async () => {
+  const own = wholeCourse.read(manifest)
+
+  git(wholeCourse.path, ["init", "--quiet"])
+  wholeCourse.write(manifest, own.replace('"dependencies": {', '$& "brand-new": "1.0.0",'))
+  wholeCourse.write("workshop/bin/main.ts", 'import "brand-new"')
+  git(wholeCourse.path, ["add", manifest, "workshop/bin"])
+  git(wholeCourse.path, ["commit", "--quiet", "--message", "a release with a new package"])
+
+  wholeCourse.write(manifest, own)
+  await wholeCourse.expectUsageError("start", "npm install --save-exact brand-new@1.0.0")
 })
