@@ -70,9 +70,9 @@ jobs:
         with:
           node-version: 26
           cache: npm
-      - run: npm ci --no-fund --no-audit
+      - run: npm start # installs the packages, as it does for a student
       - run: npx workshop kit ../kit
       - run: node .ci/student.js
-      - run: npm ci --no-fund --no-audit
+      - run: npm start
         working-directory: ../kit
       - run: node .ci/student.js ../kit

@@ -49,7 +49,7 @@ function install(npm) {
   fs.rmSync(packagesFolder, { recursive: true, force: true, maxRetries: 3 })
 
   const script = process.env.npm_lifecycle_event || "start"
-  refuse(`the packages could not be installed. ${reason}\nTo try again later, run: npm ${script}`)
+  refuse(`the packages could not be installed.\n${reason}\nTo try again later, run: npm ${script}`)
 }
 
 /**
@@ -63,8 +63,8 @@ function describeFailure(npm) {
 
   try {
     const { summary } = JSON.parse(stdout).error
-    return `npm cannot download from its registry, so check your network and proxy:\n  ${summary}`
+    return `A test request to npm's registry has failed too, so check your network and proxy:\n  ${summary}`
   } catch {
-    return "See npm's message above." // the request has succeeded
+    return "For the reason, see npm's message above." // the request has succeeded
   }
 }

@@ -106,7 +106,7 @@ describe("says why it has failed, and leaves nothing in the way of the next try"
 
   test("with a network", () => {
     const ci = `${unfinishedInstall}; console.error("ENOSPC"); process.exit(1)`
-    return expectFailure({ ci, view: `console.log('"14.0.3"')` }, /ENOSPC\n.*npm's message above/)
+    return expectFailure({ ci, view: `console.log('"14.0.3"')` }, /ENOSPC\n[^]*npm's message above/)
   })
 
   test.skipIf(process.platform === "win32")("after Ctrl-C", () =>
