@@ -1,4 +1,4 @@
-/** The setting that stops VS Code from completing a student's code. A completion never reads a tutor's instructions. */
+/** The setting that stops VS Code from completing a student's code. Completions ignore a tutor's instructions. */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { cyan } from "../lib/text/style.ts"
