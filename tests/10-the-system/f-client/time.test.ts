@@ -3,7 +3,7 @@
  *
  * The scripts of the fake servers are explained at `Script` in `../support/client/resp.ts`.
  */
-import { awaiting, test, countConnections, group, assertTrue, speedUpTimers, assertEqual, type After } from "#suite"
+import { awaiting, test, countConnections, group, assertTrue, assertEqual, type After } from "#suite"
 import type { Address, ClusterClient, ClusterClientOptions } from "../../../projects/10-the-system/contract.ts"
 import { freePort } from "../../../workshop/lib/ports.ts"
 import {
@@ -85,34 +85,30 @@ group("10f", "The client", () => {
     "10f.14",
     "only `timeoutMs` limits the number of attempts and redirects",
     { rules: [33, 34], timeFactor: 4 },
-    async ({ after }) => {
-      speedUpTimers(after, 500)
-      const run = async (
-        description: string,
-        { once }: { readonly once: boolean },
-        answer: (server: ScriptedServer) => string,
-      ): Promise<void> => {
-        const end = performance.now() + 300 // a client may pause in another way
-        const server: ScriptedServer = await startLeader(after, () => {
-          const keepsFailing = commandsSentTo(server).length <= 35 && performance.now() < end
-          return keepsFailing ? answer(server) : ":1\r\n"
-        })
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        const run = async (
+          description: string,
+          { once }: { readonly once: boolean },
+          answer: (server: ScriptedServer) => string,
+        ): Promise<void> => {
+          const recoversAt = time.now + 15_000 // pauses that are too long are for 10f.29 to report
+          const server: ScriptedServer = await startLeader(after, () => {
+            const keepsFailing = commandsSentTo(server).length <= 35 && time.now < recoversAt
+            return keepsFailing ? answer(server) : ":1\r\n"
+          })
 
-        const client = connectClient(after, { addresses: [server.address], once, timeoutMs: 60_000 })
-        const outcome = await awaiting(
-          `the reply to INCR n, after ${description}`,
-          outcomeOf(client.command("INCR", "n")),
-        )
-        const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${description} ${commandsSentTo(server).length} times`
-        assertEqual(outcome, "a result", scenario)
-      }
+          const timeoutMs = 60_000
+          const client = connectClient(after, { addresses: [server.address], once, timeoutMs })
+          const { outcome } = await timeIncrement(time, client, "n", undefined, timeoutMs)
+          const scenario = `once: ${once}; \`timeoutMs\` is a minute; INCR n gets ${description} ${commandsSentTo(server).length} times`
+          assertEqual(outcome, "a result", scenario)
+        }
 
-      await Promise.all([
-        run("CLUSTERDOWN", { once: true }, () => noLeader),
-        run("UNKNOWN", { once: true }, () => "-UNKNOWN not in time\r\n"),
-        run("MOVED", { once: false }, ({ address }) => moved(address)),
-      ])
-    },
+        await run("CLUSTERDOWN", { once: true }, () => noLeader)
+        await run("UNKNOWN", { once: true }, () => "-UNKNOWN not in time\r\n")
+        await run("MOVED", { once: false }, ({ address }) => moved(address))
+      }),
   )
 
   test(
@@ -279,7 +275,7 @@ interface TimedCommand {
 }
 
 /**
- * Runs `INCR key` for at most five seconds or a hundred attempts.
+ * Runs `INCR key` for at most `limitMs` or a hundred attempts.
  * @param count  returns the number of attempts so far
  */
 async function timeIncrement(
@@ -287,6 +283,7 @@ async function timeIncrement(
   client: ClusterClient,
   key: string,
   count = (): number => 0,
+  limitMs = 5_000,
 ): Promise<TimedCommand> {
   const start = time.now
   const earlier = count()
@@ -301,7 +298,7 @@ async function timeIncrement(
 
   const running = time.runUntil(() => {
     while (attempts.length < count() - earlier) attempts.push(time.now - start)
-    return hasEnded || time.now - start >= 5_000 || attempts.length >= 100
+    return hasEnded || time.now - start >= limitMs || attempts.length >= 100
   })
   await awaiting(`INCR ${key} to end`, running)
 
