@@ -49,7 +49,7 @@ export function overview(): string {
   const fits = !process.stdout.isTTY || whole.split("\n").length < (process.stdout.rows || Infinity)
   if (fits) return whole
 
-  return [title, "", ...withoutUnstarted(rows, current), ...footer].join("\n")
+  return [title, ...withoutUnstarted(rows, current), ...footer].join("\n")
 }
 
 function formatRow(stage: Stage, isCurrent: boolean, isSkipped: boolean): string {

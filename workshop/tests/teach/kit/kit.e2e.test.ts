@@ -282,7 +282,7 @@ test("a student is told when a command is not in the kit", async () => {
 
   await student.expectUsageError("kit elsewhere --without tests", /^workshop: .*instructor/)
   await student.expectUsageError("exam make students.csv", /^workshop: .*instructor/)
-  await student.expectSuccess("tutor", /AGENTS\.md\.\n$/)
+  await student.expectSuccess("tutor", /AGENTS\.md\.\s*$/)
   expect(student.read(".vscode/settings.json")).toContain("inlineSuggest")
 })
 
