@@ -11,7 +11,18 @@ const packagesFolder = join(root, "node_modules")
 const npmProgram = packageManager() === "npm" ? process.env.npm_execpath : undefined
 
 requireNode()
-if (npmProgram !== undefined && !fs.existsSync(packagesFolder) && lockfileFits() && claimFolder()) install(npmProgram)
+if (npmProgram !== undefined) installIfMissing(npmProgram)
+
+/**
+ * In every case that this leaves alone, `requireSetup` runs next and says what to do.
+ * @param {string} npm
+ */
+function installIfMissing(npm) {
+  if (fs.existsSync(packagesFolder) || !lockfileFits()) return
+
+  const isClaimed = claimFolder()
+  if (isClaimed) install(npm)
+}
 
 /**
  * Creates the packages' folder. That fails if there is anything of that name, even a broken link, and it succeeds for
@@ -22,15 +33,13 @@ function claimFolder() {
     fs.mkdirSync(packagesFolder)
     return true
   } catch {
-    return false // `requireSetup` runs next, and says what to do
+    return false
   }
 }
 
 /** @param {string} npm */
 function install(npm) {
-  process.stderr.write(
-    "The packages are not installed yet. Installing them now with npm ci, which is needed only once.\n",
-  )
+  process.stderr.write("The packages are not installed yet. Installing them now, with npm ci.\n")
 
   // Ctrl-C stops npm, and this process stays to clean up.
   process.on("SIGINT", () => undefined)
@@ -65,6 +74,6 @@ function describeFailure(npm) {
     const { summary } = JSON.parse(stdout).error
     return `A test request to npm's registry has failed too, so check your network and proxy:\n  ${summary}`
   } catch {
-    return "For the reason, see npm's message above." // the request has succeeded
+    return "For the reason, see npm's message above." // the request has reported no error
   }
 }

@@ -1,7 +1,7 @@
 /** Puts together all files of an exported repository. */
 import { join } from "node:path"
-import * as z from "zod"
 import { readBytes, readText } from "#host/files"
+import { manifestSchema, packagesOf, versionsByName } from "../../course/manifest.ts"
 import { folder, stages, systemStage, type Stage } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
@@ -69,18 +69,13 @@ function withoutWorkshop(text: string, stage: Stage): string {
     .replace(sectionHeading, "")
 }
 
-const versionsByName = z.record(z.string(), z.string())
-const ourManifest = z.object({
-  engines: versionsByName,
-  dependencies: versionsByName,
-  devDependencies: versionsByName,
-})
+const ourManifest = manifestSchema.extend({ engines: versionsByName })
 
 const developmentTools = ["@types/node", "typescript", "vitest"]
 
 function manifestFor({ files, packages }: Linked, description: Description): object {
   const { engines, ...ours } = ourManifest.parse(JSON.parse(readText(join(root, "package.json"))))
-  const versions = new Map(Object.entries({ ...ours.dependencies, ...ours.devDependencies }))
+  const versions = packagesOf(ours)
 
   const unknown = packages.find((each) => !versions.has(each))
   if (unknown !== undefined) {

@@ -1,19 +1,15 @@
 /** The two files that list the packages, and what a repository lacks if it has kept its own. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import * as z from "zod"
 import { tryGit } from "../../lib/git.ts"
 import { cyan } from "../../lib/text/style.ts"
+import { manifestSchema, packagesOf } from "../manifest.ts"
 
 export const manifest = "package.json"
 export const lockfile = "package-lock.json"
 
-const versionsByName = z.record(z.string(), z.string()).default({})
-const manifestSchema = z.object({ dependencies: versionsByName, devDependencies: versionsByName })
-
-function packagesIn(text: string): Readonly<Record<string, string>> {
-  const { dependencies, devDependencies } = manifestSchema.parse(JSON.parse(text))
-  return { ...dependencies, ...devDependencies }
+function packagesIn(text: string): ReadonlyMap<string, string> {
+  return packagesOf(manifestSchema.partial().parse(JSON.parse(text)))
 }
 
 /**
@@ -25,7 +21,7 @@ export function packagesToInstall(repository: string, course: string): readonly 
   const wanted = packagesIn(tryGit(repository, ["cat-file", "blob", `${course}:${manifest}`]) ?? "{}")
   const own = packagesIn(readFileSync(join(repository, manifest), "utf8"))
 
-  const different = Object.entries(wanted).filter(([name, version]) => own[name] !== version)
+  const different = [...wanted].filter(([name, version]) => own.get(name) !== version)
   return different.map(([name, version]) => `${name}@${version}`)
 }
 

@@ -1,9 +1,9 @@
 /** Decides which files go into a kit, the repository that students get. */
 import { readFileSync } from "node:fs"
 import { join, posix } from "node:path"
-import * as z from "zod"
 import { editorGuide } from "../../pages/book/pages.ts"
 import { settingsPath, settingsText } from "../../course/editor-settings.ts"
+import { manifestSchema } from "../../course/manifest.ts"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
 import { adaptedRecord, readSkeletons, recordPath } from "../../course/skeletons.ts"
 import { raftStages, referenceFolders, stages, type Stage } from "../../course/stages.ts"
@@ -208,16 +208,13 @@ const keptPackages = [
   "zod",
 ]
 
-const versionsByName = z.record(z.string(), z.string())
-const packageJson = z.looseObject({ dependencies: versionsByName, devDependencies: versionsByName })
-
 function onlyKept(versions: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(versions).filter(([name]) => keptPackages.includes(name)))
 }
 
 /** The kit's `package.json`: fewer packages and different scripts. */
 function packageFor(text: string, { suites }: SealedParts): string {
-  const { dependencies, devDependencies, ...rest } = packageJson.parse(JSON.parse(text))
+  const { dependencies, devDependencies, ...rest } = manifestSchema.parse(JSON.parse(text))
   const install = "node workshop/bin/install.js"
   const test = suites ? "node workshop/bin/workshop.js test" : "node workshop/bin/before-test.js && vitest run"
 

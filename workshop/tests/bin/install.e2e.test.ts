@@ -1,5 +1,5 @@
 /**
- * Tests when `npm start` and `npm test` install the packages, with a stand-in for npm. CI's first command does it with
+ * Tests when `npm start` and `npm test` install the packages, with a fake npm. CI's first command does it with
  * the real one.
  */
 import { spawn } from "node:child_process"
@@ -13,7 +13,7 @@ import { makeFolder } from "../helpers/folder.ts"
 const dependencies = { commander: "14.0.3" }
 const finished = "node_modules/.package-lock.json"
 
-/** What the stand-in does for `npm ci` and `npm view`, as JavaScript. */
+/** What the fake npm does for `npm ci` and `npm view`, as JavaScript. */
 interface Npm {
   readonly ci: string
   readonly view?: string
@@ -41,7 +41,7 @@ function makeClone({ ci, view = "" }: Npm, files: Readonly<Record<string, string
       npm_config_user_agent: `${manager}/10.0.0`,
       npm_lifecycle_event: "test",
     }
-    // In a process group of its own, the stand-in can press Ctrl-C.
+    // In a process group of its own, the fake npm can press Ctrl-C.
     return runToEnd(spawn(process.execPath, [join(folder, "workshop/bin", script)], { env, detached: true }))
   }
 

@@ -3,18 +3,15 @@ import { spawn } from "node:child_process"
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { root } from "../../lib/root.ts"
 import { runToEnd } from "../helpers/clone.ts"
-import { commit, log, publish, read, skeletons, startClass, update, type Texts } from "./small-course.ts"
+import { commit, log, publish, read, skeletons, startClass, update, write, type Texts } from "./small-course.ts"
 
 const replication = "projects/05-log-replication/index.ts"
 const election = "projects/07-leader-election/index.ts"
 
 const allWith = (text: string, paths: readonly string[]): Texts => Object.fromEntries(paths.map((path) => [path, text]))
-
-const write = (repository: string, files: Texts): void => writeFiles(repository, Object.entries(files))
 
 test("a correction that cannot be applied is named, and so is a new file whose name is taken", () => {
   const { host, clone } = startClass()

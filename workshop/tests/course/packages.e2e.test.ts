@@ -3,10 +3,9 @@ import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { lockfile, manifest } from "../../course/update/packages.ts"
-import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { SharedClone } from "../helpers/clone.ts"
-import { commit, read, startClass, update, type Texts } from "./small-course.ts"
+import { commit, read, startClass, update, write, type Texts } from "./small-course.ts"
 
 const wholeCourse = new SharedClone()
 
@@ -25,8 +24,6 @@ function enrol() {
   commit(host, first)
   return { host, student: clone() }
 }
-
-const write = (student: string, files: Texts): void => writeFiles(student, Object.entries(files))
 
 test.each<[string, (student: string) => void]>([
   ["rewritten", (student) => write(student, { [lockfile]: "by another npm" })],

@@ -44,8 +44,10 @@ export const course: Texts = {
   "kit.json": formatKitFile("the first"),
 }
 
+export const write = (repository: string, files: Texts): void => writeFiles(repository, Object.entries(files))
+
 export function commit(repository: string, files: Texts): void {
-  writeFiles(repository, Object.entries(files))
+  write(repository, files)
   git(repository, ["add", "--all"])
   git(repository, ["commit", "--quiet", "--allow-empty", "--message", "work"])
 }
