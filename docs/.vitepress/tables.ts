@@ -1,5 +1,5 @@
 import type { Token } from "markdown-it"
-import { textOf } from "../../workshop/pages/book/markdown.ts"
+import { textOf } from "../../workshop/book/markdown.ts"
 
 /** About as many characters as fit beside each other on a phone. */
 const phoneWidth = 40

@@ -1,7 +1,7 @@
 /** Defines the commands of the `workshop` CLI, runs one, and turns errors into messages and exit codes. */
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"
-import { courseTitle } from "../pages/shared/navigation.ts"
+import { courseTitle } from "../web/navigation.ts"
 import { notWritableCodes, diskFullCodes, hasCode, workshopVersion } from "../lib/files.ts"
 import { Command, CommanderError, Help } from "commander"
 import { moveOlderBackups } from "../course/backups.ts"
@@ -17,7 +17,7 @@ import { addLearnCommands } from "./commands/learn/index.ts"
 import { refuseRepeatedOptions } from "./options.ts"
 import { addSeeCommands } from "./commands/see/index.ts"
 import { fullEffort } from "../test-runner/effort.ts"
-import type { FindFile } from "../pages/shared/http-server.ts"
+import type { FindFile } from "../web/http-server.ts"
 
 /** What the CLI of a clone and that of a kit do not have in common. `bin/main.ts` passes it in. */
 export interface Edition {

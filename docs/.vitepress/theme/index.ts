@@ -1,11 +1,11 @@
 import { inBrowser, onContentUpdated, type EnhanceAppContext, type Theme } from "vitepress"
 import DefaultTheme from "vitepress/theme"
-import { restoreBookmark, saveBookmarkBeforeLab } from "../../../workshop/pages/book/page/bookmark.ts"
-import { enablePlayers } from "../../../workshop/pages/book/page/player.ts"
-import { surroundingEditor } from "../../../workshop/pages/shared/page/editor-frame.ts"
-import "../../../workshop/pages/book/page/player.css"
-import "../../../workshop/pages/shared/page/colours.css"
-import "../../../workshop/pages/shared/page/drawing.css"
+import { restoreBookmark, saveBookmarkBeforeLab } from "../../../workshop/book/page/bookmark.ts"
+import { enablePlayers } from "../../../workshop/book/page/player.ts"
+import { surroundingEditor } from "../../../workshop/web/page/editor-frame.ts"
+import "../../../workshop/book/page/player.css"
+import "../../../workshop/web/page/colours.css"
+import "../../../workshop/web/page/drawing.css"
 import "./site.css"
 
 if (inBrowser) {

@@ -7,7 +7,7 @@
 import type * as z from "zod"
 import { isDeepStrictEqual } from "#host/values"
 import type { RaftEvent, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { RecordedRun, StepOfCode, StepOfTest } from "../../../workshop/pages/lab/test-run.ts"
+import type { RecordedRun, StepOfCode, StepOfTest } from "../../../workshop/lab/test-run.ts"
 import { fieldOf } from "../../../workshop/test-runner/suite/values/field-of.ts"
 import type { RunKey } from "../../../workshop/test-runner/suite/protocol.ts"
 import {

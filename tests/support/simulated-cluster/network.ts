@@ -1,7 +1,7 @@
 /** The base class of the simulated clusters in which a test delivers every message by hand. */
 import { fail, inFull } from "#suite"
 import type { Envelope, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
-import type { StepOfTest } from "../../../workshop/pages/lab/test-run.ts"
+import type { StepOfTest } from "../../../workshop/lab/test-run.ts"
 import { recordChange } from "../raft/recording.ts"
 import { SafetyMonitor } from "./safety-monitor.ts"
 import { formatTogether, Trace } from "../raft/trace.ts"

@@ -3,7 +3,7 @@
  * whether or not its reader has a terminal.
  */
 import { render } from "preact"
-import { Prose } from "../../pages/shared/prose.tsx"
+import { Prose } from "../../web/prose.tsx"
 import { describeAction, describeCommand } from "../command-names.ts"
 import { looksLikeCommand, parseCommand, type Command } from "../commands.ts"
 import { lessonStageOf } from "../projects.ts"

@@ -1,5 +1,5 @@
 /** Runs one of the lessons' commands at a time, and keeps what it prints. */
-import { messageOf } from "../../pages/shared/page/common.ts"
+import { messageOf } from "../../web/page/common.ts"
 import { describeCommand } from "../command-names.ts"
 import type { PrintingCommand } from "../commands.ts"
 import type { Finding, Printed, Progress } from "../protocol.ts"

@@ -1,7 +1,7 @@
 /** The data that the editor's page was built with. */
 import type { Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
-import { pageData } from "../../pages/shared/page/common.ts"
+import { pageData } from "../../web/page/common.ts"
 import type { EditorData, Heading } from "../build/editor-files.ts"
 import { lessonStageOf, pageOfDocument } from "../projects.ts"
 

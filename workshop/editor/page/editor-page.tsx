@@ -1,6 +1,6 @@
 /** The entry point of the editor's page. Its address names a project, such as `#4`, and never contains any code. */
 import { render } from "preact"
-import { clearPage } from "../../pages/shared/page/common.ts"
+import { clearPage } from "../../web/page/common.ts"
 import { firstStage } from "../projects.ts"
 import { adoptLesson } from "./adopt-lesson.tsx"
 import { handleKeyAnywhere } from "./code/keys.ts"

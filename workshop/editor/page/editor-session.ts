@@ -1,7 +1,7 @@
 /** The state of the editor's page, and everything that a student can do on it. */
 import { folder, planningStage, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
-import { messageOf } from "../../pages/shared/page/common.ts"
+import { messageOf } from "../../web/page/common.ts"
 import type { Command } from "../commands.ts"
 import { editorStage, gamePath, isEditable, labPath, pageOfDocument, stageAfter, stageOfFile } from "../projects.ts"
 import type { Experiment, Position, Texts } from "../protocol.ts"

@@ -1,7 +1,7 @@
 /** Is to the lab and the game in the editor's frames what their local server is elsewhere. */
 import { newScene, raftForStudent } from "../../raft/scenes/scene.ts"
-import { messageOf } from "../../pages/shared/page/common.ts"
-import type { EditorForFrames } from "../../pages/shared/page/editor-frame.ts"
+import { messageOf } from "../../web/page/common.ts"
+import type { EditorForFrames } from "../../web/page/editor-frame.ts"
 import type { Texts } from "../protocol.ts"
 import type { TaskRunner } from "./task-runner.ts"
 import { withCommandName } from "../command-names.ts"

@@ -1,6 +1,6 @@
 /** Gives tasks to a web worker (`worker/worker.ts`), and replaces the worker if it has to be stopped. */
 import { SilenceAlarm } from "../../test-runner/process/browser/silence-alarm.ts"
-import { messageOf } from "../../pages/shared/page/common.ts"
+import { messageOf } from "../../web/page/common.ts"
 import type { Progress, Task, TaskResults, Texts, WorkerReport, WorkerRequest } from "../protocol.ts"
 import type { Loader } from "./loading/loader.ts"
 import type { Work } from "./work.ts"

@@ -1,7 +1,7 @@
 /** Answers the lab and the game, in the editor's frames, as their local server would. */
-import { answerGame } from "../../pages/game/backend.ts"
-import { labBackend } from "../../pages/lab/backend.ts"
-import { recordTest } from "../../pages/lab/record-test.ts"
+import { answerGame } from "../../game/backend.ts"
+import { labBackend } from "../../lab/backend.ts"
+import { recordTest } from "../../lab/record-test.ts"
 import { newScene } from "../../raft/scenes/scene.ts"
 import { takeUndecided } from "./undecided.ts"
 import { studentCode } from "./working-copy.ts"

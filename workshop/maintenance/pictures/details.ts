@@ -1,10 +1,10 @@
 /** What a picture leaves out of the lab's drawing, and what it adds: a leader's `nextIndex` and `matchIndex`. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { PictureGroup } from "../../pages/book/scene-pictures.ts"
-import { logX, middleOf, spanOf, type Columns } from "../../pages/shared/board/draw-row.ts"
-import { shownMessage, type ShownMessage } from "../../pages/shared/board/message.ts"
-import type { ShownEntry } from "../../pages/shared/board/row.ts"
-import { path, rect, text } from "../../pages/shared/board/shapes.ts"
+import type { PictureGroup } from "../../book/scene-pictures.ts"
+import { logX, middleOf, spanOf, type Columns } from "../../web/board/draw-row.ts"
+import { shownMessage, type ShownMessage } from "../../web/board/message.ts"
+import type { ShownEntry } from "../../web/board/row.ts"
+import { path, rect, text } from "../../web/board/shapes.ts"
 
 export type Layout = PictureGroup & Columns
 

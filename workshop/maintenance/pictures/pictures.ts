@@ -20,7 +20,7 @@ import {
   type Picture,
   type PictureAnimation,
   type PictureGroup,
-} from "../../pages/book/scene-pictures.ts"
+} from "../../book/scene-pictures.ts"
 import { formatAction, parseActions } from "../../raft/scenes/notation.ts"
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8")

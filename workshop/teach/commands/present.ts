@@ -6,8 +6,8 @@ import { writeFiles } from "../../lib/files.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, cyan, dim } from "../../lib/text/style.ts"
-import { serve } from "../../pages/shared/http-server.ts"
-import { servePage, type PageCommandOptions } from "../../pages/shared/serve-page.ts"
+import { serve } from "../../web/http-server.ts"
+import { servePage, type PageCommandOptions } from "../../web/serve-page.ts"
 
 /** `workshop present`: shows a talk or a day's slides in the browser until Ctrl-C, or saves them for students. */
 export async function present(

@@ -7,9 +7,9 @@ import { join } from "node:path"
 import * as z from "zod"
 import { UsageError } from "../../lib/usage-error.ts"
 import { messageOf } from "../../lib/text/style.ts"
-import { createPaperMaker, planExam, randomFor, type ExamChoice } from "../../pages/exam/exam-paper.ts"
-import { question, type ExamQuestion } from "../../pages/exam/questions.ts"
-import type { ExamRafts } from "../../pages/exam/rafts.ts"
+import { createPaperMaker, planExam, randomFor, type ExamChoice } from "../../exam/exam-paper.ts"
+import { question, type ExamQuestion } from "../../exam/questions.ts"
+import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatPerson, person, type Person } from "../people/person.ts"
 
 /** One student's exam paper. Its `code` is printed on each page, and says which paper a set of answers is for. */

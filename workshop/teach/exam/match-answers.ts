@@ -3,7 +3,7 @@
  * student, so an entry that is ambiguous is reported and not graded.
  */
 import { formatList, oneLine } from "../../lib/text/style.ts"
-import type { ExamAnswers } from "../../pages/exam/questions.ts"
+import type { ExamAnswers } from "../../exam/questions.ts"
 import { findPeople, foldCase, formatPerson } from "../people/person.ts"
 import type { AnswerEntry } from "./answer-files.ts"
 import type { Exam, ExamPaper } from "./exam.ts"

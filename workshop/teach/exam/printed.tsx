@@ -1,7 +1,7 @@
 /** The pages that an instructor prints: the exam papers, and the answer key. */
-import { flaws } from "../../pages/exam/bank/flaws.ts"
-import { findItem } from "../../pages/exam/bank/topics.ts"
-import { rightAnswers } from "../../pages/exam/grading.ts"
+import { flaws } from "../../exam/bank/flaws.ts"
+import { findItem } from "../../exam/bank/topics.ts"
+import { rightAnswers } from "../../exam/grading.ts"
 import {
   changesIn,
   explanationIn,
@@ -9,11 +9,11 @@ import {
   pointsFor,
   totalPoints,
   type ExamQuestion,
-} from "../../pages/exam/questions.ts"
-import type { ExamRafts } from "../../pages/exam/rafts.ts"
-import { formatExamPage } from "../../pages/exam/views/page.tsx"
-import { goalTexts, Question, Rubric, titles, type RenderField } from "../../pages/exam/views/question-view.tsx"
-import { SheetOfMoves } from "../../pages/exam/views/sheet.tsx"
+} from "../../exam/questions.ts"
+import type { ExamRafts } from "../../exam/rafts.ts"
+import { formatExamPage } from "../../exam/views/page.tsx"
+import { goalTexts, Question, Rubric, titles, type RenderField } from "../../exam/views/question-view.tsx"
+import { SheetOfMoves } from "../../exam/views/sheet.tsx"
 import { count } from "../../lib/text/style.ts"
 import { formatPerson } from "../people/person.ts"
 import type { Exam, ExamPaper } from "./exam.ts"

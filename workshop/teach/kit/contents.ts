@@ -1,7 +1,7 @@
 /** Decides which files go into a kit, the repository that students get. */
 import { readFileSync } from "node:fs"
 import { join, posix } from "node:path"
-import { editorGuide } from "../../pages/book/pages.ts"
+import { editorGuide } from "../../book/pages.ts"
 import { settingsPath, settingsText } from "../../course/editor-settings.ts"
 import { manifestSchema } from "../../course/manifest.ts"
 import { filesIn, readFiles, type Files } from "../../lib/files.ts"
@@ -136,7 +136,20 @@ function withoutDeadLines(path: string, text: string, inKit: readonly string[]):
 }
 
 /** The folders of `workshop/` that students get. A new folder stays out of kits until it is listed here. */
-const studentFolders = ["bin", "cli", "pages", "raft", "test-runner", "course", "lib", "languages"]
+const studentFolders = [
+  "bin",
+  "cli",
+  "book",
+  "exam",
+  "game",
+  "lab",
+  "web",
+  "raft",
+  "test-runner",
+  "course",
+  "lib",
+  "languages",
+]
 
 /** The files of the `workshop` CLI that a kit has. */
 export function commandFiles(): Files {

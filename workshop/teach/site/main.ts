@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { Command, InvalidArgumentError, Option } from "commander"
-import { repositoryUrl } from "../../pages/book/repository.ts"
+import { repositoryUrl } from "../../book/repository.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"

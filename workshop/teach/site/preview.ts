@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"
-import { siteDescription } from "../../pages/shared/navigation.ts"
+import { siteDescription } from "../../web/navigation.ts"
 
 const pictureName = "preview.png"
 

@@ -7,9 +7,9 @@ import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { decksFolder, slideSeparator, slidesOf, withoutNotes, type Slide } from "./decks.ts"
 import { withAnswersInNotes, withIncludedSections } from "./included-sections.ts"
-import { formatDocument } from "../../pages/shared/document.tsx"
-import { InlinePicture } from "../../pages/shared/inline-picture.tsx"
-import { font } from "../../pages/shared/page-files.ts"
+import { formatDocument } from "../../web/document.tsx"
+import { InlinePicture } from "../../web/inline-picture.tsx"
+import { font } from "../../web/page-files.ts"
 import { isRelative, linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 
 const page = join(root, "workshop/teach/slides/page")

@@ -13,7 +13,7 @@ import { join } from "node:path"
 import { root } from "../../lib/root.ts"
 import { linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { anchorOf } from "../../pages/book/markdown.ts"
+import { anchorOf } from "../../book/markdown.ts"
 
 export const decksFolder = "docs/teach/slides"
 

@@ -4,7 +4,7 @@ import { join, posix } from "node:path"
 import { root } from "../../lib/root.ts"
 import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { anchorOf } from "../../pages/book/markdown.ts"
+import { anchorOf } from "../../book/markdown.ts"
 
 /** In a list, an answer is indented like the rest of its item. */
 const foldedAnswer = /^(?<indentation> *)<details><summary>Answer<\/summary>\n(?<answer>[^]*?)<\/details>\n*/gm

@@ -1,6 +1,6 @@
 /** Tests the CLI's help, and the options with which several commands choose a Raft. */
 import { expect, test } from "vitest"
-import { parseDocument } from "../../pages/book/markdown.ts"
+import { parseDocument } from "../../book/markdown.ts"
 import { createProgram } from "../../cli/program.ts"
 import { changedRafts } from "../../raft/loader/changed-rafts.ts"
 import { legend as timelineLegend } from "../../raft/simulation/table.ts"

@@ -1,6 +1,6 @@
 /** Runs the commands in the documents, and compares what they print with what the documents show. */
 import { describe, expect, test } from "vitest"
-import { documents } from "../../pages/book/pages.ts"
+import { documents } from "../../book/pages.ts"
 import { memoize } from "../../lib/memoize.ts"
 import { Clone, SharedClone } from "../helpers/clone.ts"
 import { examplesIn, runExample } from "./examples.ts"

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { root } from "../../lib/root.ts"
-import type { Document } from "../../pages/book/markdown.ts"
-import { targetOf } from "../../pages/book/pages.ts"
+import type { Document } from "../../book/markdown.ts"
+import { targetOf } from "../../book/pages.ts"
 
 /**
  * Finds broken links within the repository.

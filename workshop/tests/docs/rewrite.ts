@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect } from "vitest"
-import { parseDocument, type Document } from "../../pages/book/markdown.ts"
+import { parseDocument, type Document } from "../../book/markdown.ts"
 import { root } from "../../lib/root.ts"
 import { normalizeOutput, patternOf, type Example, type runExample } from "./examples.ts"
 

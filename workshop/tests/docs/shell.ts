@@ -2,7 +2,7 @@
  * Finds the commands in a document, and checks that they are portable. They must mean the same in bash, zsh and
  * PowerShell 5, so they use only what these three have in common.
  */
-import type { Document, TextWithLine } from "../../pages/book/markdown.ts"
+import type { Document, TextWithLine } from "../../book/markdown.ts"
 
 /** Programs that exist on Windows, macOS and Linux. */
 const programs = ["npx", "npm", "node", "git", "cd", "tar", "java", "docker", "python", "python3", "go"]

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { parseDocument } from "../../pages/book/markdown.ts"
+import { parseDocument } from "../../book/markdown.ts"
 import { deckNames, decksFolder } from "../../teach/slides/decks.ts"
 import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/root.ts"

@@ -37,7 +37,7 @@ test("a student's files get only the errors that are real", async () => {
   expect(lint.out).toMatch(/use-isnan\s+✖ 1 problem/)
 })
 
-test.each(["tsconfig.json", "workshop/pages/shared/page"])(
+test.each(["tsconfig.json", "workshop/web/page"])(
   "%s, which has our options, reads no student's file",
   async (config) => {
     const { out } = await compile("-p", config, "--listFilesOnly")

@@ -1,6 +1,6 @@
 /** Tests that the editor understands the commands in its lessons. */
 import { expect, test } from "vitest"
-import { parseDocument } from "../../pages/book/markdown.ts"
+import { parseDocument } from "../../book/markdown.ts"
 import { editorPages } from "../../editor/build/course-files.ts"
 import { looksLikeCommand, parseCommand } from "../../editor/commands.ts"
 import { isEditable } from "../../editor/projects.ts"

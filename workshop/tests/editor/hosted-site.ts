@@ -4,7 +4,7 @@ import { filesIn, inFolder, readFiles } from "../../lib/files.ts"
 import { freePort } from "../../lib/ports.ts"
 import { stateFolder } from "../../lib/root.ts"
 import type { After } from "../../lib/clean-up.ts"
-import { serve } from "../../pages/shared/http-server.ts"
+import { serve } from "../../web/http-server.ts"
 
 export const siteFolder = join(stateFolder, "site")
 

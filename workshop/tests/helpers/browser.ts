@@ -5,7 +5,7 @@ import { extname } from "node:path"
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
 import { expect, onTestFinished, test } from "vitest"
 import type { Files } from "../../lib/files.ts"
-import { browserPath } from "../../pages/shared/browser-path.ts"
+import { browserPath } from "../../web/browser-path.ts"
 import { hangTimeoutMs } from "./clone.ts"
 
 export const hasBrowser = browserPath !== ""

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { documents, targetOf } from "../../pages/book/pages.ts"
+import { documents, targetOf } from "../../book/pages.ts"
 import { drawPicture } from "../../maintenance/pictures/draw.ts"
 import { currentPictures, replayOnReference } from "../../maintenance/pictures/pictures.ts"
 import { filesIn } from "../../lib/files.ts"

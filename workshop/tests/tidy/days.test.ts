@@ -7,7 +7,7 @@ import { reviewOf } from "../../course/reviews.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
-import { parseDocument } from "../../pages/book/markdown.ts"
+import { parseDocument } from "../../book/markdown.ts"
 import { loadMutants } from "../../test-runner/bundle/load-mutants.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 

@@ -2,12 +2,12 @@
 import { kit } from "../../../course/sealed/kit-info.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { bold } from "../../../lib/text/style.ts"
-import { guide } from "../../../pages/game/guide.ts"
-import { findLevel, levels, numberOf } from "../../../pages/game/levels/index.ts"
-import { gamePage } from "../../../pages/game/backend.ts"
-import { serveCourse, type ServeOptions } from "../../../pages/book/server.tsx"
+import { guide } from "../../../game/guide.ts"
+import { findLevel, levels, numberOf } from "../../../game/levels/index.ts"
+import { gamePage } from "../../../game/backend.ts"
+import { serveCourse, type ServeOptions } from "../../../book/server.tsx"
 import { newScene } from "../../../raft/scenes/scene.ts"
-import { servePage, type PageCommandOptions } from "../../../pages/shared/serve-page.ts"
+import { servePage, type PageCommandOptions } from "../../../web/serve-page.ts"
 
 /** `workshop play`: serves the game, and the lab in which a game can be opened. Runs until Ctrl-C. */
 export async function play(name: string | undefined, options: PageCommandOptions & ServeOptions): Promise<void> {

@@ -1,14 +1,14 @@
 /** The command `workshop book`, which shows the course's pages in the browser. */
-import { builderFor, ServedBook } from "../../../pages/book/served-book.ts"
-import { serveCourse, type ServeOptions } from "../../../pages/book/server.tsx"
-import { bookSources } from "../../../pages/book/sources.ts"
+import { builderFor, ServedBook } from "../../../book/served-book.ts"
+import { serveCourse, type ServeOptions } from "../../../book/server.tsx"
+import { bookSources } from "../../../book/sources.ts"
 import { folder, titleOf } from "../../../course/stages.ts"
 import { print, withElapsedTime } from "../../../lib/text/output.ts"
 import { bold, cyan } from "../../../lib/text/style.ts"
 import { newScene } from "../../../raft/scenes/scene.ts"
 import { hasStartedNothing, namedStage } from "../../../test-runner/progress/progress.ts"
-import { requireFreePort } from "../../../pages/shared/http-server.ts"
-import { servePage, type PageCommandOptions } from "../../../pages/shared/serve-page.ts"
+import { requireFreePort } from "../../../web/http-server.ts"
+import { servePage, type PageCommandOptions } from "../../../web/serve-page.ts"
 
 /** `workshop book`: serves the course's pages, the game and the lab. Runs until Ctrl-C. */
 export async function book(

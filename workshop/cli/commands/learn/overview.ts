@@ -1,7 +1,7 @@
 /**
  * The overview, which `workshop` prints without a command: the student's progress in each project, and their next step.
  */
-import { courseTitle } from "../../../pages/shared/navigation.ts"
+import { courseTitle } from "../../../web/navigation.ts"
 import { isComplete, splitRequired, formatProgress } from "../../../course/required.ts"
 import { skippedProjects } from "../../../course/skipped-projects.ts"
 import { isAvailable } from "../../../course/sealed/kit-commands.ts"

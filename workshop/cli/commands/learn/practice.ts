@@ -3,11 +3,11 @@ import { memoize } from "../../../lib/memoize.ts"
 import { kit } from "../../../course/sealed/kit-info.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { bold } from "../../../lib/text/style.ts"
-import { parseTopics } from "../../../pages/exam/exam-paper.ts"
-import { formatPractice, practicePaper } from "../../../pages/exam/practice.tsx"
-import { loadExamRafts } from "../../../pages/exam/rafts.ts"
-import { serve } from "../../../pages/shared/http-server.ts"
-import { servePage, type PageCommandOptions } from "../../../pages/shared/serve-page.ts"
+import { parseTopics } from "../../../exam/exam-paper.ts"
+import { formatPractice, practicePaper } from "../../../exam/practice.tsx"
+import { loadExamRafts } from "../../../exam/rafts.ts"
+import { serve } from "../../../web/http-server.ts"
+import { servePage, type PageCommandOptions } from "../../../web/serve-page.ts"
 
 interface PracticeOptions extends PageCommandOptions {
   readonly seed: number

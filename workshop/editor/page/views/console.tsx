@@ -1,5 +1,5 @@
 /** Shows what the student's code has printed, test by test. */
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import type { Printed } from "../../protocol.ts"
 import type { EditorSession, SessionProps } from "../editor-session.ts"
 

@@ -2,7 +2,7 @@
  * Lays out the editor's page: the lesson, the lab or the game on the left, and the code with its results on the right.
  */
 import { titleOf } from "../../../course/stages.ts"
-import { courseTitle } from "../../../pages/shared/navigation.ts"
+import { courseTitle } from "../../../web/navigation.ts"
 import { editorStage, editorStages } from "../../projects.ts"
 import { data } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"

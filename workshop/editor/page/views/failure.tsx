@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { formatLocation } from "../../../lib/location.ts"
 import { isRelevantTo } from "../../../test-runner/compile/type-problems.ts"
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import type { ShownFailure, ShownRule } from "../../protocol.ts"
 import type { SessionProps } from "../editor-session.ts"
 import { HintButton } from "./hints.tsx"

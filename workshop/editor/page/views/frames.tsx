@@ -1,6 +1,6 @@
 /** The pane with the lesson, the lab or the game. */
 import { useLayoutEffect, useRef } from "preact/hooks"
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import { stepsOf } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
 import { LocationLink } from "./linked-text.tsx"

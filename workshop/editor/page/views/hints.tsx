@@ -1,6 +1,6 @@
 /** Hints come one at a time, and only when the student asks, since later hints give more away. */
 import { useLayoutEffect, useRef } from "preact/hooks"
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import type { ShownFailure } from "../../protocol.ts"
 import type { SessionProps } from "../editor-session.ts"
 import type { OpenHint } from "../test-watcher.ts"

@@ -3,7 +3,7 @@
  */
 import type { ComponentChildren } from "preact"
 import type { Location } from "../../../lib/location.ts"
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import { describeCommand } from "../../command-names.ts"
 import { looksLikeCommand, parseCommand } from "../../commands.ts"
 import { sectionAt } from "../data.ts"

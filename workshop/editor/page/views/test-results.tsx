@@ -2,7 +2,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks"
 import { planningStage, replicationStage, titleOf } from "../../../course/stages.ts"
 import { formatLocation } from "../../../lib/location.ts"
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import { stageAfter } from "../../projects.ts"
 import type { Experiment, Verdict } from "../../protocol.ts"
 import { sectionAt } from "../data.ts"

@@ -1,6 +1,6 @@
 /** The dialogs with which a student takes their work to a clone, and brings it back. */
-import { messageOf, switchTheme } from "../../../pages/shared/page/common.ts"
-import { closePanel, Panel } from "../../../pages/shared/page/panel.tsx"
+import { messageOf, switchTheme } from "../../../web/page/common.ts"
+import { closePanel, Panel } from "../../../web/page/panel.tsx"
 import { archiveName, download, readArchive } from "../archive.ts"
 import { data } from "../data.ts"
 import type { EditorSession, SessionProps } from "../editor-session.ts"

@@ -12,7 +12,7 @@ import { causesOf, type Cause } from "./causes.ts"
 import { Code } from "./code-view.tsx"
 import { codeFolderOf, type CodeBySubmission } from "./code.ts"
 import { describeOrigin, describeScoring } from "./history.ts"
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import { FailedTest, formatPage } from "./page.tsx"
 import { describeOutcome, describeStanding, formatOutcome } from "./sentences.ts"
 

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { specOf } from "../../../course/spec.ts"
 import { titleOf } from "../../../course/stages.ts"
-import { Prose } from "../../../pages/shared/prose.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import type { Gradebook } from "../score/gradebook.ts"
 import type { GradedProject } from "../score/submissions.ts"
 import { rulesBrokenIn } from "./causes.ts"

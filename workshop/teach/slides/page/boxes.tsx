@@ -5,8 +5,8 @@
  *     to visit | B C | from A                       a label, the words in its boxes, and a remark
  *     n1 | A B                                      with a server's name as the label, that server and its log
  */
-import { ServerRow } from "../../../pages/shared/board/board.tsx"
-import { columnsFor, labelX } from "../../../pages/shared/board/draw-row.ts"
+import { ServerRow } from "../../../web/board/board.tsx"
+import { columnsFor, labelX } from "../../../web/board/draw-row.ts"
 
 export function Boxes({ steps }: { readonly steps: readonly string[] }) {
   const figures = steps.map((step) => {

@@ -1,6 +1,6 @@
 /** Draws a log that shows only its terms. In a text or a table, it is written as inline code: `terms 1 1 3`. */
-import { drawEntry } from "../../../pages/shared/board/draw-row.ts"
-import { boxHeight } from "../../../pages/shared/board/shapes.ts"
+import { drawEntry } from "../../../web/board/draw-row.ts"
+import { boxHeight } from "../../../web/board/shapes.ts"
 
 /** The terms in a text such as `terms 1 1 3`, or `undefined` if the text is something else. */
 export function termsIn(text: string): readonly number[] | undefined {

@@ -1,5 +1,5 @@
 /** Draws a `messages` figure as a sequence diagram. `message-lines.ts` explains how it is written. */
-import { drawBadge } from "../../../pages/shared/board/draw-row.ts"
+import { drawBadge } from "../../../web/board/draw-row.ts"
 import { parseStep, type FigureEvent } from "../message-lines.ts"
 import { isServer } from "./boxes.tsx"
 import { entryPitch, Log, termsIn } from "./logs.tsx"

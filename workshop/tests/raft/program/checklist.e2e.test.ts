@@ -1,8 +1,8 @@
 /** Tests that the checklist is fair and sharp, and that a milestone's exit code says whether it is reached. */
 import { expect, onTestFinished, test } from "vitest"
-import { explainStep } from "../../../pages/lab/trace/explanation.ts"
-import { findingsIn } from "../../../pages/lab/verdict/findings.ts"
-import { describeViolation } from "../../../pages/lab/verdict/wording.ts"
+import { explainStep } from "../../../lab/trace/explanation.ts"
+import { findingsIn } from "../../../lab/verdict/findings.ts"
+import { describeViolation } from "../../../lab/verdict/wording.ts"
 import { scenarios } from "../../../raft/program/checklist/scenarios.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"

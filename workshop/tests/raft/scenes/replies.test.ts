@@ -3,8 +3,8 @@
  * (n2 gets n1's RequestVote) are explained in `workshop/raft/scenes/notation.ts`.
  */
 import { expect, test } from "vitest"
-import { describeRefusal } from "../../../pages/game/reasons.ts"
-import { shownMessage } from "../../../pages/shared/board/message.ts"
+import { describeRefusal } from "../../../game/reasons.ts"
+import { shownMessage } from "../../../web/board/message.ts"
 import { loadLabRaft } from "../../../raft/scenes/load-raft.ts"
 import { statesFromRecords } from "../../../raft/scenes/replay.ts"
 import { expectedReply } from "../../../raft/scenes/replies.ts"

@@ -129,7 +129,7 @@ test.each([
 })
 
 test("the course's own files are not taken for corrections", () => {
-  const paths = [index, "workshop/bin/workshop.js", "workshop/pages/game/index.ts", "solutions/04-the-log/index.ts"]
+  const paths = [index, "workshop/bin/workshop.js", "workshop/game/index.ts", "solutions/04-the-log/index.ts"]
   const folder = makeFolder(Object.fromEntries(paths.map((path) => [path, path])))
   expect(collectFrom(folder)).toMatchObject({ texts: [index], remarks: [] })
 })

@@ -28,7 +28,7 @@ test.each(["projects", "./projects/", "projects\\04-the-log"])(
 )
 
 test("a path to our own tests selects every kind of them", () => {
-  expect(projectsFor({ filters: ["workshop/tests/pages/game"] })).toEqual(expect.arrayContaining(["workshop", "e2e"]))
+  expect(projectsFor({ filters: ["workshop/tests/game"] })).toEqual(expect.arrayContaining(["workshop", "e2e"]))
 })
 
 test("a run that selects nothing checks the course, without the tests that need more than a fresh clone", () => {

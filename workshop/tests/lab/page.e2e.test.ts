@@ -1,0 +1,376 @@
+/**
+ * Tests the lab in a browser. Starting `workshop lab` takes seconds, so the tests that need no student's code visit the
+ * built site. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/notation.ts`.
+ */
+import { readFileSync, renameSync } from "node:fs"
+import { join } from "node:path"
+import type { Browser, BrowserContextOptions, Page } from "playwright-core"
+import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
+import { raftStages } from "../../course/stages.ts"
+import type { Files } from "../../lib/files.ts"
+import { root } from "../../lib/root.ts"
+import { staticLabFiles } from "../../lab/lab-files.ts"
+import {
+  accessibilityProblems,
+  hasBrowser,
+  browserTest,
+  laptop,
+  launchBrowser,
+  openFile,
+  outOfSightScript,
+  phone,
+  smallControlsScript,
+} from "../helpers/browser.ts"
+import { Clone, hangTimeoutMs, Terminal } from "../helpers/clone.ts"
+import { isInstalled } from "../helpers/fixtures.ts"
+import { studentFile } from "../helpers/student-work.ts"
+import { replaced } from "../helpers/text.ts"
+import { weeklyIf } from "../helpers/weekly.ts"
+import { answerWith, followersNeverCommit } from "../raft/program/designs.ts"
+
+const clone = new Clone()
+const election = "projects/07-leader-election/index.ts"
+const replication = "projects/05-log-replication/index.ts"
+const commitment = "projects/06-consensus/commitment.ts"
+let site: Files
+let browser: Browser
+
+beforeAll(async () => {
+  if (!hasBrowser) return
+
+  site = await staticLabFiles()
+  browser = await launchBrowser()
+})
+
+afterAll(async () => {
+  if (hasBrowser) await browser.close()
+})
+
+/** Opens a page until the test ends. By default the reader prefers reduced motion, so that playing takes no time. */
+async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
+  const opened = await browser.newPage({ viewport: laptop, reducedMotion: "reduce", ...options })
+  onTestFinished(() => opened.close())
+  opened.setDefaultTimeout(hangTimeoutMs)
+  opened.on("pageerror", (error) => expect.soft(error).toBeUndefined())
+  await opened.goto(address)
+  return opened
+}
+
+const openOnSite = (hash: string, options: BrowserContextOptions = {}): Promise<Page> =>
+  openFile(browser, site, `lab/index.html${hash}`, { viewport: laptop, ...options })
+
+/** Gives the student correct projects 4 to 7, with a planted bug if one is named. */
+function writeRaft(bug?: string): void {
+  for (const { name } of raftStages) clone.solve(name)
+  if (bug !== undefined) clone.plant(bug)
+}
+
+/**
+ * Saves one file in a single step. The lab polls for changes, so it could take anything more for two saves, and the
+ * second would cancel a search that has begun in between.
+ */
+function save(path: string, text: string): void {
+  clone.write("unsaved", text)
+  renameSync(join(clone.path, "unsaved"), join(clone.path, path))
+}
+
+/** Gives the student a correct project 5 that sends entries only with its heartbeats. */
+function writeLazyReplication(): void {
+  const code = readFileSync(
+    join(root, "tests/05-log-replication/verification/alternatives/on-heartbeats-only/index.ts"),
+    "utf8",
+  )
+  save(replication, code.replaceAll("../../../../projects/", "../"))
+}
+
+/**
+ * Runs `workshop lab` until the test ends.
+ * @returns the page's URL
+ */
+function startLab(...options: readonly string[]): Promise<string> {
+  const terminal = new Terminal(clone.start("lab", "--no-open", ...options))
+  return terminal.waitFor(/(http:\S+)\s/)
+}
+
+const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
+  page.getByText(text).filter({ visible: true }).first().waitFor()
+
+const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true })
+const press = (page: Page, name: string | RegExp): Promise<void> => button(page, name).press("Enter")
+
+const currentStep = (page: Page, text: string | RegExp): Promise<void> =>
+  page.locator(".current", { hasText: text }).waitFor()
+
+const verdict = (page: Page, text: string | RegExp): Promise<void> =>
+  page.locator("#verdict", { hasText: text }).waitFor()
+
+/** Waits until the cluster has run as far as it will. */
+const idle = (page: Page): Promise<void> => page.locator("[data-playback=idle]").waitFor()
+
+/** Waits for a card of the verdict that has this colour. */
+const card = (page: Page, tone: "good" | "bad" | "doubtful", text: string | RegExp): Promise<void> =>
+  page.locator(`.verdict-card.${tone}`, { hasText: text }).first().waitFor()
+
+browserTest(
+  "a student studies a counterexample, and after each save the lab says whether the fix has worked",
+  async () => {
+    // This is the counterexample for the bug of the paper's Figure 8, as `search` saves it.
+    const actions = "t1 t3 V32 v23 t1 V12 v21 p3 A13 p1 t3 V32 V31 v23 A32 a23 A32 a23 t1 V12 v21"
+    const scene = { version: 2, title: "Leader Completeness", servers: 3, raft: "mine", actions }
+    clone.write("scene.json", JSON.stringify(scene))
+    writeRaft("commit-old-term")
+    clone.plant("count-refusals") // these steps do not show this bug
+
+    const page = await open(await startLab("scene.json"))
+    await verdict(page, /step 18.*project 6, rule 9.*n3.*x=1.*step 21.*Leader Completeness/)
+    await currentStep(page, /\w projects.06-consensus.commitment.ts:\d+.*commitIndex 1.*commitIndex 0.*term/)
+    await currentStep(page, /project 6 projects.06-consensus.commitment.ts/)
+    await page.getByRole("img", { name: /n2 to n3.*entry 1/ }).waitFor()
+    expect(await accessibilityProblems(page)).toEqual([])
+
+    await branchInThePast(page)
+    await becomeSafeWithoutFix(page)
+
+    save(commitment, `${clone.read(commitment)}\nconst const`)
+    await page.locator("#problem", { hasText: /06-consensus.commitment.ts:\d+: / }).waitFor()
+
+    // This fixes the first bug. Only a search finds the other.
+    save(commitment, clone.read("solutions/06-consensus/commitment.ts"))
+    await card(page, "good", /step 18.*n3.*project 6, rule 9/)
+
+    await press(page, "Search again")
+    await card(page, "bad", "project 7, rules 9 and 10")
+
+    clone.write(election, replaced(studentFile(election), "RequestVote(node, req) {", "$& for (;;);"))
+    await card(page, "bad", "step never returns")
+  },
+)
+
+/** The timeline can be dragged, the trace unfolded, and acting in the past makes a branch. */
+async function branchInThePast(page: Page): Promise<void> {
+  const timeline = page.getByRole("slider")
+  const { x, y, width } = (await timeline.boundingBox()) ?? expect.fail()
+
+  await page.mouse.move(x + width / 2, y + 40)
+  await page.mouse.down()
+  await page.mouse.move(x + width - 5, y + 40)
+  await page.mouse.up()
+  await currentStep(page, /✘ Leader Completeness.*step 18/)
+
+  await press(page, /^5–7 n1/)
+  await press(page, /^6 n2/)
+  await currentStep(page, /n2.* n1.*up to date/)
+
+  await press(page, "Lose the message instead")
+  await currentStep(page, /n1.*RequestVote.* n2.*lost/)
+  await page.reload()
+  await waitForText(page, "step 6 of 6")
+
+  await press(page, "Back to the original run")
+  await waitForText(page, "step 5 of 21")
+  await page.keyboard.press("End")
+  await page.keyboard.press("ArrowLeft")
+  expect(await timeline.getAttribute("aria-valuenow")).toBe("20")
+}
+
+/** A run that has become safe for another reason is not called a fix. */
+async function becomeSafeWithoutFix(page: Page): Promise<void> {
+  const original = clone.read(replication)
+  writeLazyReplication()
+  await card(page, "doubtful", "step 18")
+
+  save(replication, original)
+  await card(page, "bad", "step 18")
+  await page.selectOption("#raft", "reference")
+  await card(page, "good", /21 .*reference/)
+  expect(await page.locator(".verdict-card").count()).toBe(1)
+
+  await page.selectOption("#raft", "mine")
+  await card(page, "bad", "step 18")
+}
+
+browserTest("a student's Raft commits without a click, fails over after one, and is shared as a link", async () => {
+  writeRaft()
+  const address = await startLab("--servers", "4")
+  const fromOtherSite = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
+  expect(fromOtherSite.status).toBe(403)
+
+  const page = await open(address, { reducedMotion: "no-preference" })
+  await page.locator("#server-n4").waitFor()
+  await page.getByRole("img", { name: "n1, leader" }).waitFor()
+  await page.emulateMedia({ reducedMotion: "reduce" })
+  await idle(page)
+  await waitForText(page, /x=1.* committed/)
+
+  await press(page, "Stop n1")
+  await page.getByRole("img", { name: "n2, leader" }).waitFor()
+  expect(await page.locator(":focus").getAttribute("aria-label")).toBe("Start n1")
+
+  await page.reload()
+  await press(page, "More")
+  await press(page, /^Share a link/)
+  await page.waitForURL(/#s=/)
+
+  const sitePage = await openOnSite(new URL(page.url()).hash)
+  await sitePage.getByRole("img", { name: "n1, stopped" }).waitFor()
+  expect(await sitePage.locator("#raft").textContent()).not.toContain("Bug")
+  await press(sitePage, "More")
+  await sitePage.getByLabel("List planted bugs").check()
+  await sitePage.keyboard.press("Escape")
+  await sitePage.selectOption("#raft", "candidate-no-own-vote")
+  await card(sitePage, "bad", /step 1 .*project 7, rule 5/)
+
+  // If a correct Raft takes another course than a scene's own, the lab drops the notes.
+  writeLazyReplication()
+  const scenePage = await open(`${address}#scene=lost-entry`)
+  await card(scenePage, "doubtful", "step 9")
+  expect(await scenePage.locator(".current .note, .verdict-card.bad").count()).toBe(0)
+
+  await scenePage.selectOption("#raft", "reference")
+  await press(scenePage, "Play")
+  await scenePage.locator(".current .note").waitFor()
+})
+
+const screens = [
+  { viewport: phone, colorScheme: "dark" },
+  { viewport: laptop, colorScheme: "light" },
+] as const
+
+for (const options of screens) {
+  const title = `at ${options.viewport.width} pixels, five servers go through the four tasks by keyboard, and no control moves`
+
+  browserTest(title, weeklyIf(options.viewport === laptop), async () => {
+    const page = await openOnSite("#servers=5", options)
+    await idle(page)
+
+    const places = () => Promise.all(["#play", "#server-n5"].map((id) => page.locator(id).boundingBox()))
+    const before = await places()
+
+    const moves = ["Stop n1", "Stop n4", "Stop n5", "Write x=2", "Start n1", "Start n4", "Start n5", "Partition n2"]
+    for (const name of [...moves, "Write to n2", "Reconnect n2", "Write x=4"]) {
+      const position = await page.locator(".position span").innerText()
+      await press(page, name)
+      await page.locator(".position span", { hasNotText: position }).waitFor()
+      await idle(page)
+      expect(await places(), name).toEqual(before)
+    }
+
+    await verdict(page, /4 of 4.*Task 4.*x=3/)
+    expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
+    expect(await page.evaluate(smallControlsScript)).toEqual([])
+    expect(await accessibilityProblems(page)).toEqual([])
+  })
+}
+
+browserTest("a failing test opens by the command that `test` prints, and is run again after a save", async () => {
+  writeRaft("commit-old-term")
+  const [, id = ""] = /npx workshop lab (6d\.\d+)/.exec(await clone.expectFailure("test 6d.1", "lab")) ?? []
+
+  const page = await open(await startLab(id))
+  await verdict(page, new RegExp(`project 6, rule 9.*${id}`))
+  await currentStep(page, /\w:\d+.* in commitment.ts/)
+
+  writeRaft()
+  await card(page, "good", id)
+})
+
+browserTest(
+  "Figure 8 asks its questions before it shows the mistake, and a correct Raft takes another course",
+  async () => {
+    const page = await openOnSite("#scene=figure-8")
+
+    for (const text of ["n1 leads term 1", "(a)", "(b)", "(c)", "still be lost?"]) {
+      await press(page, "Play")
+      await currentStep(page, text)
+    }
+    expect(await page.locator("main").innerText()).not.toMatch(/mistake|violation|term 5/)
+
+    await press(page, "Yes")
+    await verdict(page, /n2.* n5\?/)
+    await press(page, "No")
+    await currentStep(page, /Not so.*n2 votes for n5/)
+
+    await press(page, "Play")
+    await verdict(page, /step 39.*step 46/)
+
+    await page.selectOption("#raft", "reference")
+    await card(page, "doubtful", "step 39")
+    await currentStep(page, /copies.*own term/)
+  },
+)
+
+browserTest("a visitor goes from scene to scene, in the theme that they have chosen in the book", async () => {
+  const page = await openOnSite("#scene=figure-7", { viewport: phone, colorScheme: "light" })
+  await page.evaluate('localStorage.setItem("vitepress-theme-appearance", "dark")')
+  await page.reload()
+  await currentStep(page, "Figure 7")
+  expect(await page.evaluate("document.documentElement.style.colorScheme")).toBe("dark")
+
+  // On a phone and in half a window, the note is in sight below seven servers.
+  async function spaceBelowNote(): Promise<number> {
+    const note = (await page.locator(".current .note").boundingBox()) ?? expect.fail()
+    const transport = (await page.locator("#transport").boundingBox()) ?? expect.fail()
+    return transport.y - note.y - note.height
+  }
+
+  for (const viewport of [phone, { width: 688, height: 800 }]) {
+    await page.setViewportSize(viewport)
+    await expect.poll(spaceBelowNote, { timeout: hangTimeoutMs }).toBeGreaterThan(0)
+  }
+
+  await page.setViewportSize(laptop)
+  await page.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
+  await card(page, "bad", /Fresh Reads.*n1.*x=2/)
+  expect(await page.locator(".verdict-card").count(), "no step is blamed").toBe(1)
+
+  await page.locator("#open-scenes").click()
+  await page.getByRole("link", { name: "From three servers to five" }).click()
+  await page.getByRole("heading", { name: "From three servers to five" }).waitFor()
+})
+
+browserTest("readers can act by hand, and predict each reply", async () => {
+  const page = await openOnSite("")
+  await idle(page)
+  await press(page, "More")
+  await page.getByLabel("Ask me first").check()
+  await page.keyboard.press("Escape")
+
+  await page.keyboard.press("Home")
+  await page.keyboard.press("3")
+  expect(await accessibilityProblems(page)).toEqual([])
+  await press(page, "Time out")
+  await press(page, "2 in flight")
+  await press(page, "Deliver: RequestVote from n3 to n2")
+
+  await verdict(page, /n2.* n3\?/)
+  await press(page, "Yes")
+  await currentStep(page, /You were right.*n2 votes for n3/)
+  await waitForText(page, "step 2 of 2")
+})
+
+browserTest(
+  "a Raft of another design runs with its own messages, and only what its network can do",
+  async ({ skip }) => {
+    skip(!isInstalled("python3", "--version"), "needs Python")
+
+    const page = await open(await startLab("--program", "python3 docs/adapters/python/adapter.py", "--no-duplicates"))
+    await idle(page)
+    await waitForText(page, /the program python3/)
+    await waitForText(page, /x=1.* committed/)
+
+    await page.keyboard.press("Home")
+    await page.keyboard.press("ArrowRight")
+    await press(page, "2 in flight")
+    expect(await page.locator("main").innerText()).not.toMatch(/undefined|NaN|Twice|RequestVote/)
+  },
+)
+
+browserTest("a scenario in which a Raft gets stuck opens at what should have happened", async () => {
+  const program = answerWith(followersNeverCommit)
+  await clone.workshop("search", "--milestone", "3", "--program", program)
+
+  const page = await open(await startLab("commit-and-apply", "--program", program, "--milestone", "3"))
+  await waitForText(page, /should store and commit x=1/)
+  expect(await page.locator("#verdict .verdict-card.bad").count()).toBe(1)
+  expect(await page.locator("#verdict .verdict-card.good").count()).toBe(0)
+})
