@@ -47,33 +47,29 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   )
 
   const stateOf = compareWithCourse(repository, { latest, history }, committedHere)
-  const changes = new Map<string, FileVersion | undefined>()
-  const kept: string[] = []
-  const keptWork: string[] = []
 
-  for (const path of history.keys()) {
+  function isNew(path: string, seen = [firstRelease, committedHere]): boolean {
     const wanted = latest.get(path)
-    const state = stateOf(path)
-    if (state === "up to date") continue
-
-    const isNew = wanted !== undefined && !has(firstRelease, path, wanted) && !has(committedHere, path, wanted)
-    if (path === lockfile) {
-      if (takesLockfile(stateOf(manifest), isNew || state === "outdated")) changes.set(path, wanted)
-    } else if (state === "outdated" || isGenerated(path)) {
-      changes.set(path, wanted)
-    } else if (isNew) {
-      // The local file stays. It is listed only if the course has a version that this repository never had.
-      if (!isSkeleton(path)) kept.push(path)
-      else if (!has(fetched, path, wanted)) keptWork.push(path)
-    }
+    return wanted !== undefined && !seen.some((versions) => has(versions, path, wanted))
   }
 
-  for (const [path, wanted] of changes) {
-    if (!isBelowOtherFile(repository, path, changes)) continue
-
-    changes.delete(path)
-    if (wanted) kept.push(path)
+  function mayReplace(path: string): boolean {
+    const isOutdated = stateOf(path) === "outdated"
+    if (path === lockfile) return takesLockfile(stateOf(manifest), isOutdated || isNew(path))
+    return isOutdated || isGenerated(path)
   }
+
+  const different = [...history.keys()].filter((path) => stateOf(path) !== "up to date")
+  const replaceable = different.filter(mayReplace)
+  const removed = replaceable.filter((path) => !latest.has(path))
+  const blocked = replaceable.filter((path) => isBelowOtherFile(repository, path, removed))
+  const replaced = replaceable.filter((path) => !blocked.includes(path))
+  const changes = new Map(replaced.map((path) => [path, latest.get(path)]))
+
+  // A file that stays is listed only if the course has a version that this repository never had.
+  const own = different.filter((path) => !mayReplace(path) && path !== lockfile && isNew(path))
+  const kept = [...own.filter((path) => !isSkeleton(path)), ...blocked.filter((path) => latest.has(path))]
+  const keptWork = own.filter((path) => isSkeleton(path) && isNew(path, [fetched]))
 
   const missingPackages = kept.includes(manifest) ? packagesToInstall(repository, course) : []
   return { changes, kept, keptWork, missingPackages, modifiedOnMain: courseFiles.modifiedOnMain }
@@ -113,21 +109,16 @@ function takesLockfile(manifestState: FileState, hasCourseChangedIt: boolean): b
  * Whether a file or a link that stays has the name of one of a path's folders, as a student's `notes` has for the
  * course's `notes/week-1.md`. Git would replace it without asking.
  */
-function isBelowOtherFile(repository: string, path: string, changes: UpdatePlan["changes"]): boolean {
-  const parent = posix.dirname(path)
-  if (parent === ".") return false
-  if (isBelowOtherFile(repository, parent, changes)) return true
+function isBelowOtherFile(repository: string, path: string, removed: readonly string[]): boolean {
+  let above = ""
+  for (const name of path.split("/").slice(0, -1)) {
+    above = posix.join(above, name)
 
-  const isRemoved = changes.has(parent) && changes.get(parent) === undefined
-  return !isRemoved && isFileOrLink(join(repository, parent))
-}
-
-function isFileOrLink(path: string): boolean {
-  try {
-    return !lstatSync(path).isDirectory()
-  } catch {
-    return false // there is nothing of that name
+    const entry = lstatSync(join(repository, above), { throwIfNoEntry: false })
+    if (entry === undefined) return false
+    if (!entry.isDirectory()) return !removed.includes(above)
   }
+  return false
 }
 
 /**
