@@ -52,9 +52,13 @@ export function findInBranches(origin: Origin, scratch: string, isStudent: IsStu
   return { work, skipped, warnings, fetched: [origin.address], released: releasedOnMain(mirror) }
 }
 
+/** A check can take seconds, so `--watch` does not repeat it. Damage comes from a power failure, which ends us too. */
+const checkedMirrors = new Set<string>()
+
 /** Git does not fetch an object again that it believes it has, so damage would count against the students' branches. */
 function removeIfDamaged(mirror: string): void {
-  if (!existsSync(mirror)) return
+  if (checkedMirrors.has(mirror) || !existsSync(mirror)) return
+  checkedMirrors.add(mirror)
 
   const isIntact = tryGit(mirror, ["--git-dir=.", "fsck", "--no-dangling"]) !== undefined
   if (!isIntact) rmSync(mirror, { recursive: true, force: true })

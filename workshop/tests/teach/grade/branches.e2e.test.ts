@@ -92,14 +92,19 @@ test("a branch with work by two authors is reported, and so is work on the branc
 })
 
 test.each(["HEAD", "objects/"])("the copy of the repository is fetched anew if its %s is damaged", (damaged) => {
-  const [address = ""] = findSubmissions(clone).fetched
+  // A process checks a copy only once, so this needs a repository of its own.
+  const ownClone = join(makeFolder(), "raft-course")
+  git("clone", "--quiet", "--bare", join(scratch, "origin.git"), `${ownClone}.git`)
+  git("clone", "--quiet", "--branch", "main", `${ownClone}.git`, ownClone)
+
+  const [address = ""] = findSubmissions(ownClone).fetched
   const mirror = mirrorOf(address)
   for (const path of filesIn(".", mirror).filter((file) => file.startsWith(damaged))) {
     rmSync(join(mirror, path)) // git makes its objects read-only
     writeFileSync(join(mirror, path), "")
   }
 
-  const ben = findSubmissions(clone).work.at(-1) ?? expect.fail("ben not found")
+  const ben = findSubmissions(ownClone).work.at(-1) ?? expect.fail("ben not found")
 
   expect(readSubmission(ben, parseStages("7")).files.get(election)?.toString()).toBe("// by Ben")
 })
