@@ -112,7 +112,7 @@ function latestFiles(
   const record = tryGit(repository, ["cat-file", "blob", `${release}:${recordPath}`]) ?? ""
   for (const { path, text } of parseRecord(record).filter((file) => comesFromRecord(file.path))) {
     const version = inRelease.get(path)
-    const isAsRecorded = version?.hash === hashOf(text, release)
+    const isAsRecorded = version?.hash === blobHashOf(text, release)
     latest.set(path, isAsRecorded ? version : store(repository, text))
   }
 
@@ -134,7 +134,7 @@ function recordedVersions(repository: string, { newest, selection }: Releases): 
   const added = new Set(patches.match(/(?<=^\+)projects\/.*/gm))
 
   const files = parseRecord([...added].join("\n"))
-  return toFileVersions(files.map(({ path, text }) => ({ path, hash: hashOf(text, newest) })))
+  return toFileVersions(files.map(({ path, text }) => ({ path, hash: blobHashOf(text, newest) })))
 }
 
 const sha1Digits = 40
@@ -143,7 +143,7 @@ const sha1Digits = 40
  * The name that git gives to a file with this text.
  * @param commit  any commit of the repository. Its length shows which hash function git uses there
  */
-function hashOf(text: string, commit: string): string {
+function blobHashOf(text: string, commit: string): string {
   const hash = createHash(commit.length === sha1Digits ? "sha1" : "sha256")
   return hash.update(`blob ${Buffer.byteLength(text)}\0${text}`).digest("hex")
 }

@@ -161,7 +161,7 @@ export async function saveResult(
 
   // Update the record of each milestone: the required tests, a chapter or an optional part.
   const passed = milestones.flatMap(({ tests, ...milestone }) => {
-    const hash = hashOf(tested.files, milestone.ignored)
+    const hash = hashTexts(tested.files, milestone.ignored)
     const earlier = before?.passed.filter(({ name }) => name === milestone.name) ?? []
 
     // The milestone fails on these files. Keep a record of it passing on other files, which counts again if the student
@@ -182,7 +182,7 @@ export async function saveResult(
     referenceProjects: tested.referenceProjects,
     shownFailure: shown && { ...shown, location: location ?? earlierLocation },
     fingerprint: isOneVersion ? tested.fingerprint : "",
-    own: hashOf(tested.files),
+    own: hashTexts(tested.files),
     sources: tested.sources,
     passed,
   }
@@ -220,7 +220,7 @@ export function savedResult(stage: Stage): SavedResult | undefined {
   if (!result) return undefined
 
   const stale = result.fingerprint !== fingerprint(stage, result.referenceProjects)
-  return { ...result, stale, isEdited: stale && result.own !== hashOf(ownAndSuite(stage)) }
+  return { ...result, stale, isEdited: stale && result.own !== hashTexts(ownAndSuite(stage)) }
 }
 
 /** The files of the project, and of those that it imports, that are known to have changed since the last run. */
@@ -234,7 +234,7 @@ export function passingMilestones(stage: Stage): readonly Milestone[] {
   const passed = load().results[stage.n]?.passed ?? []
   if (passed.length === 0) return []
   const files = ownAndSuite(stage)
-  return passed.filter(({ hash, ignored }) => hash === hashOf(files, ignored))
+  return passed.filter(({ hash, ignored }) => hash === hashTexts(files, ignored))
 }
 
 export function removeResult({ n }: Stage): void {
@@ -270,7 +270,7 @@ export function saveWin(level: string): void {
 const ownAndSuite = (stage: Stage): ReadonlyMap<string, string> =>
   readTexts([...ownFiles(stage), ...suiteSources(stage)])
 
-function hashOf(files: ReadonlyMap<string, string>, ignored: readonly string[] = []): string {
+function hashTexts(files: ReadonlyMap<string, string>, ignored: readonly string[] = []): string {
   return hashFiles([...files].filter(([path]) => !ignored.includes(path))).slice(0, 16)
 }
 
@@ -281,10 +281,10 @@ function sourcesOf(stage: Stage, referenceProjects: readonly number[]): readonly
 }
 
 function hashSources(stage: Stage, referenceProjects: readonly number[]): Record<string, string> {
-  return Object.fromEntries(sourcesOf(stage, referenceProjects).map((path) => [path, hashOf(readTexts([path]))]))
+  return Object.fromEntries(sourcesOf(stage, referenceProjects).map((path) => [path, hashTexts(readTexts([path]))]))
 }
 
 /** A hash of the files that a result depends on: the sources and the suite. */
 function fingerprint(stage: Stage, referenceProjects: readonly number[]): string {
-  return hashOf(readTexts([...sourcesOf(stage, referenceProjects), ...suiteSources(stage)]))
+  return hashTexts(readTexts([...sourcesOf(stage, referenceProjects), ...suiteSources(stage)]))
 }
