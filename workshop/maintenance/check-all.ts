@@ -7,7 +7,13 @@ import { once } from "node:events"
 import { root } from "../lib/root.ts"
 import { bold, icon, red } from "../lib/text/style.ts"
 
-const quick = ["npm run tidy", "npm run lint", "npm run typecheck", 'npx prettier --check . "!projects/**"']
+/** The first three are `npm run tidy`, which would stop at its first failure. */
+const quick = [
+  "npx vitest run --project tidy",
+  "npm run lint",
+  "npm run typecheck",
+  'npx prettier --check . "!projects/**"',
+]
 
 /**
  * `verify` keeps all cores busy for minutes, so it runs last and alone, and its output is shown live. Running the

@@ -1,10 +1,10 @@
 /**
- * `npm run pictures` draws `docs/assets/pictures/` from the course's scenes, and gives the hand-drawn files in
- * `docs/assets/diagrams/` the same style sheet. A test fails when a file is out of date. See ADR 8.
+ * Draws `docs/assets/pictures/` from the course's scenes, and gives the hand-drawn files in `docs/assets/diagrams/` the
+ * same style sheet. `tests/maintenance/pictures.test.ts` compares or rewrites the files. See ADR 8.
  */
-import { readFileSync, rmSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { filesIn, writeFiles } from "../../lib/files.ts"
+import { filesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { formatJson, messageOf } from "../../lib/text/style.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
@@ -85,10 +85,4 @@ async function drawAnimation(
   const actions = whatIf ? [...scene.actions.slice(0, picture.at), ...parseActions(whatIf.actions)] : scene.actions
   const replayed = await replayOnReference({ ...scene, actions, raft: whatIf?.raft ?? scene.raft })
   return drawSteps(replayed, { ...group, hide: animation.hide ?? group.hide }, stepsOf(picture, animation))
-}
-
-if (process.argv[1] === import.meta.filename) {
-  const files = await currentPictures()
-  rmSync(join(root, "docs/assets/pictures"), { recursive: true, force: true })
-  writeFiles(root, files)
 }

@@ -1,9 +1,10 @@
-/** Compares output with what the documents show. `npm run examples` brings them up to date. */
+/** Compares output with what the documents show. `npm run regenerate` brings them up to date. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect } from "vitest"
 import { parseDocument, type Document } from "../../book/markdown.ts"
 import { root } from "../../lib/root.ts"
+import { isUpdating } from "../helpers/updating.ts"
 import { normalizeOutput, patternOf, type Example, type runExample } from "./examples.ts"
 
 export const matchesOutput = (shown: string, printed: string): boolean =>
@@ -72,7 +73,7 @@ function rewriteExample({ location, shown }: Example, printed: string): void {
   const distance = ({ line }: Fence): number => Math.abs(line - Number(oldLine))
   const matchingFences = parseDocument(file, text).fences.filter((fence) => outputIn(fence) === shown)
   const [fence] = matchingFences.toSorted((a, b) => distance(a) - distance(b))
-  if (!fence) throw new Error(`${location} has changed: run npm run skeletons first`)
+  if (!fence) throw new Error(`${location} has changed: run npm run regenerate`)
 
   const lines = text.split("\n")
   const indent = /^ */.exec(lines[fence.line] ?? "")?.[0] ?? ""
@@ -82,7 +83,7 @@ function rewriteExample({ location, shown }: Example, printed: string): void {
   writeFileSync(file, lines.join("\n"))
 }
 
-/** Checks a command's exit code and output. Under `npm run examples`, stale output is rewritten instead. */
+/** Checks a command's exit code and output. Under `-u`, stale output is rewritten instead. */
 export async function expectAsShown(example: Example, running: ReturnType<typeof runExample>): Promise<void> {
   const { shown } = example
   const { code, printed } = await running
@@ -90,8 +91,8 @@ export async function expectAsShown(example: Example, running: ReturnType<typeof
   expect(code, printed).toBe(example.code)
 
   if (shown === "" || matchesOutput(shown, printed)) return
-  if (process.env.npm_lifecycle_event === "examples") return rewriteExample(example, printed)
+  if (isUpdating()) return rewriteExample(example, printed)
 
-  const advice = "To update it: npm run examples"
+  const advice = "To update it: npm run regenerate"
   expect.fail(`The page shows:${shown}\n\nIt should show:\n${updateOutput(shown, printed)}\n\n${advice}`)
 }

@@ -46,7 +46,7 @@ test("the skeletons keep our lint rules", async () => {
   expect(problems).toEqual([])
 })
 
-test("the files in projects/ are formatted (to format them: npm run format, then npm run skeletons)", async () => {
+test("the files in projects/ are formatted (to format them: npm run format, then npm run regenerate)", async () => {
   const unformatted: string[] = []
   for (const [path, text] of skeletons) {
     const filepath = join(root, path)

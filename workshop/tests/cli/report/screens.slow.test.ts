@@ -1,4 +1,4 @@
-/** Pins what `workshop test` prints about made-up results. After rewording it, run `npx vitest run screens -u`. */
+/** Pins what `workshop test` prints about made-up results. After rewording it, run `npm run regenerate`. */
 import { describe, expect, test } from "vitest"
 import { logStage } from "../../../course/stages.ts"
 import { markCutShort, type Failure } from "../../../test-runner/suite/protocol.ts"

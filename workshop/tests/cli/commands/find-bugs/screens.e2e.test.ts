@@ -1,4 +1,4 @@
-/** Pins what `search`, `exhaust`, `simulate` and `hunt` print. After rewording it, run `npx vitest run screens -u`. */
+/** Pins what `search`, `exhaust`, `simulate` and `hunt` print. After rewording it, run `npm run regenerate`. */
 import { describe, expect, test, vi } from "vitest"
 import { LightClone } from "../../../helpers/clone.ts"
 import { studentFile } from "../../../helpers/student-work.ts"
