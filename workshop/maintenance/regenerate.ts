@@ -81,6 +81,11 @@ function regenerate(): boolean {
 }
 
 try {
+  if (process.argv.length > 2) {
+    throw new UsageError(
+      "usage: npm run regenerate. To run only a part, see docs/contributing/testing.md#generated-files",
+    )
+  }
   process.exitCode = regenerate() ? 0 : 1
 } catch (error) {
   if (!(error instanceof UsageError)) throw error

@@ -48,6 +48,7 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
 
   const stateOf = compareWithCourse(repository, { latest, history }, committedHere)
 
+  /** Whether the course's latest version of a file is none of the `seen` ones. */
   function isNew(path: string, seen = [firstRelease, committedHere]): boolean {
     const wanted = latest.get(path)
     return wanted !== undefined && !seen.some((versions) => has(versions, path, wanted))
