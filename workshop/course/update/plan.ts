@@ -48,10 +48,13 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
 
   const stateOf = compareWithCourse(repository, { latest, history }, committedHere)
 
-  /** Whether the course's latest version of a file is none of the `seen` ones. */
-  function isNew(path: string, seen = [firstRelease, committedHere]): boolean {
+  function hasLatest(versions: FileVersions, path: string): boolean {
     const wanted = latest.get(path)
-    return wanted !== undefined && !seen.some((versions) => has(versions, path, wanted))
+    return wanted !== undefined && has(versions, path, wanted)
+  }
+
+  function isNew(path: string): boolean {
+    return latest.has(path) && !hasLatest(firstRelease, path) && !hasLatest(committedHere, path)
   }
 
   function mayReplace(path: string): boolean {
@@ -70,7 +73,7 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   // A file that stays is listed only if the course has a version that this repository never had.
   const own = different.filter((path) => !mayReplace(path) && path !== lockfile && isNew(path))
   const kept = [...own.filter((path) => !isSkeleton(path)), ...blocked.filter((path) => latest.has(path))]
-  const keptWork = own.filter((path) => isSkeleton(path) && isNew(path, [fetched]))
+  const keptWork = own.filter((path) => isSkeleton(path) && !hasLatest(fetched, path))
 
   const missingPackages = kept.includes(manifest) ? packagesToInstall(repository, course) : []
   return { changes, kept, keptWork, missingPackages, modifiedOnMain: courseFiles.modifiedOnMain }

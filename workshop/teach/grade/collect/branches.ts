@@ -52,10 +52,7 @@ export function findInBranches(origin: Origin, scratch: string, isStudent: IsStu
   return { work, skipped, warnings, fetched: [origin.address], released: releasedOnMain(mirror) }
 }
 
-/**
- * Checking a mirror can take seconds, so `--watch` does it only once. That is enough, because the usual cause of damage
- * is a power failure, which also ends this process.
- */
+/** Checking a mirror can take seconds, so `--watch` does it once. Later damage is found by the next `grade`. */
 const checkedMirrors = new Set<string>()
 
 /** Git does not fetch an object again that it believes it has, so damage would count against the students' branches. */
