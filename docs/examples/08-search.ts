@@ -1,22 +1,40 @@
 // Measures a fuzzer: in how many of its schedules does each `sometimes` property come true?
+// Its argument is the number of schedules to try, which is 500 if you give none.
 import { initialNode } from "#03-planning"
-import { termAt } from "#04-the-log"
 import { step } from "#07-leader-election"
 import { properties, search } from "#08-testing"
+import type { Log, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Sometimes } from "../../projects/08-testing/contract.ts"
+import { lacks, withIndexes } from "../../projects/08-testing/given/entries.ts"
 
-/** This is how Figure 8 begins: some log has an entry from a later term in the place of a committed one. */
-const rivalEntry: Sometimes = {
+/** Whether some entry is on a majority of the servers, and yet not in this log. */
+function lacksMajorityEntry(log: Log, nodes: readonly RaftNode[]): boolean {
+  return nodes
+    .flatMap((node) => withIndexes(node.log))
+    .filter(([index, entry]) => lacks(log, index, entry))
+    .some(([index, entry]) => nodes.filter((node) => !lacks(node.log, index, entry)).length > nodes.length / 2)
+}
+
+/** The last election of Figure 8. It does no harm in a correct Raft, which has not committed that entry. */
+const figure8: Sometimes = {
   kind: "sometimes",
-  name: "a committed entry has a rival from a later term",
+  name: "a leader is elected without an entry that a majority has",
   of: "state",
-  happens: ({ nodes, history }) =>
-    history.committed.some(({ term }, i) => nodes.some(({ log }) => (termAt(log, i + 1) ?? 0) > term)),
+  happens: ({ before, after, nodes }) => {
+    const isElected = before.role !== "leader" && after.role === "leader"
+    return isElected && lacksMajorityEntry(after.log, nodes)
+  },
+}
+
+const schedules = Number(process.argv[2] ?? 500)
+if (!Number.isSafeInteger(schedules) || schedules < 1) {
+  console.error(`Give a number of schedules, such as 2000, and not "${process.argv[2] ?? ""}".`)
+  process.exit(2)
 }
 
 const raft = { initialNode, step }
-const watched = [...properties, rivalEntry]
-const seeds = Array.from({ length: 500 }, (_, i) => i + 1)
+const watched = [...properties, figure8]
+const seeds = Array.from({ length: schedules }, (_, i) => i + 1)
 const results = seeds.map((seed) => search({ raft, servers: 3, seed, schedules: 1, properties: watched }))
 
 console.log(`Of ${seeds.length} schedules:`)

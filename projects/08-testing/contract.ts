@@ -155,6 +155,18 @@ export interface SearchOptions {
   readonly onProgress?: (progress: SearchProgress) => void
 }
 
+/** What the fuzzer needs in order to make up one schedule, and to run it. */
+export interface ScheduleOptions {
+  readonly raft: Raft
+  readonly servers: number
+  /** This schedule's own seed. */
+  readonly seed: number
+  /** The maximum number of actions. */
+  readonly length: number
+  /** The properties to check after each action. */
+  readonly properties: readonly Property[]
+}
+
 export interface SearchProgress {
   readonly schedules: number
   /** The total number of actions across all schedules. */

@@ -2,7 +2,8 @@
 // entries were committed and applied. The properties compare the servers with this record.
 
 import type { Committed, HistoryVariables } from "../../projects/08-testing/contract.ts"
-import type { Entry, Index, Log, RaftNode } from "../../projects/03-planning/contract.ts"
+import type { RaftNode } from "../../projects/03-planning/contract.ts"
+import { entriesBetween } from "../../projects/08-testing/given/entries.ts"
 
 export const emptyHistory: HistoryVariables = { leaders: {}, committed: [], applied: [] }
 
@@ -15,6 +16,8 @@ export function remember(history: HistoryVariables, after: RaftNode): HistoryVar
   const isNewLeader = after.role === "leader" && history.leaders[currentTerm] === undefined
   const committed = entriesBetween(log, history.committed.length, commitIndex)
   const applied = entriesBetween(log, history.applied.length, lastApplied)
+
+  // Most steps add nothing, so it pays not to copy the history then.
   if (!isNewLeader && committed.length === 0 && applied.length === 0) return history
 
   return {
@@ -22,10 +25,4 @@ export function remember(history: HistoryVariables, after: RaftNode): HistoryVar
     committed: [...history.committed, ...committed.map((entry): Committed => ({ ...entry, by: currentTerm }))],
     applied: [...history.applied, ...applied],
   }
-}
-
-/** Returns the entries after index `known`, up to index `upTo` or the end of the log. */
-function entriesBetween(log: Log, known: Index, upTo: Index): readonly Entry[] {
-  if (upTo <= known || known < log.base.index) return []
-  return log.entries.slice(known - log.base.index, upTo - log.base.index)
 }

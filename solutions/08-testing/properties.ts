@@ -3,7 +3,8 @@
 
 import type { Index, Log, RaftNode } from "../../projects/03-planning/contract.ts"
 import type { Always, Transition, Property, Sometimes, Violation } from "../../projects/08-testing/contract.ts"
-import { entryAt, lastDifference, lastIndex, sameEntry, termAt } from "./log.ts"
+import { entryAt, lacks, sameEntry } from "../../projects/08-testing/given/entries.ts"
+import { lastDifference, lastIndex, termAt } from "./log.ts"
 import { formatLog } from "./format.ts"
 
 /**
@@ -90,7 +91,7 @@ const leaderCompleteness: Always & Unchanged = {
       if (role !== "leader") return null
       return firstOf(history.committed, (entry, i) => {
         const index = i + 1
-        if (entry.by >= currentTerm || index <= log.base.index || sameEntry(entryAt(log, index), entry)) return null
+        if (entry.by >= currentTerm || !lacks(log, index, entry)) return null
 
         return (
           `entry ${String(index)} of term ${String(entry.term)} was committed in term ${String(entry.by)}, ` +
@@ -156,10 +157,10 @@ export const figure3: readonly Always[] = [
 ]
 
 /**
- * Step 3, rule 11.
+ * Provided: rule 11.
  * Returns the first `always` property that a transition violates, or `null`. A state property is not rechecked while
  * its inputs are unchanged: it must have held before, or the search would have stopped. Most actions change at most one
- * field, so this avoids most of the work. Yours can leave `hasSameInputs` out, and check every time.
+ * field, so this avoids most of the work. The skeleton leaves `hasSameInputs` out, and checks every time.
  */
 export function inspect(
   properties: readonly (Property & Partial<Unchanged>)[],

@@ -5,61 +5,54 @@ import type { Json, Message, RaftNode } from "../../projects/03-planning/contrac
 import type {
   Action,
   Found,
-  Property,
   Replayed,
+  ScheduleOptions,
   Searched,
   SearchOptions,
   Violation,
   World,
 } from "../../projects/08-testing/contract.ts"
-import { properties as figure3 } from "./properties.ts"
+import { inspect, properties as figure3 } from "./properties.ts"
+import { attemptWith } from "../../projects/08-testing/given/attempt.ts"
+import { trackCoverage } from "../../projects/08-testing/given/coverage.ts"
 import { pick, random, type Random } from "../../projects/08-testing/given/random.ts"
 import { lastIndex } from "./log.ts"
 import type { ExtendedRaft } from "../../projects/08-testing/given/extensions.ts"
-import { attempt, begin } from "./world.ts"
+import { act, begin } from "./world.ts"
 
-/**
- * Steps 6 and 7, rules 20 to 26.
- * The fuzzer: runs random schedules, one for each seed from `seed` on, until one of them violates a property.
- */
+const attempt = attemptWith(act, inspect)
+
+/** Provided. Runs random schedules, one for each seed from `seed` on, until one of them violates a property. */
 export function search({
   raft,
   servers,
   seed,
-  schedules: maxSchedules = 1_000,
-  actions: length = 250,
+  schedules = 1_000,
+  actions = 250,
   properties = figure3,
   onProgress,
 }: SearchOptions): Searched {
-  // The names of the `sometimes` properties that have not come true yet.
-  const awaited = new Set(properties.filter(({ kind }) => kind === "sometimes").map(({ name }) => name))
-  let schedules = 0
-  let actions = 0
+  const coverage = trackCoverage(properties)
+  let total = { schedules: 0, actions: 0 }
   let found: Found | null = null
 
-  while (schedules < maxSchedules && found === null) {
-    const run = runRandomSchedule(raft, servers, seed + schedules, length, properties, awaited)
-    schedules++
-    actions += run.schedule.actions.length
-    if (run.violation) found = { seed: seed + schedules - 1, schedule: run.schedule, violation: run.violation }
-    onProgress?.({ schedules, actions })
+  while (total.schedules < schedules && found === null) {
+    const options = { raft, servers, seed: seed + total.schedules, length: actions, properties: coverage.properties }
+    const { schedule, violation } = runRandomSchedule(options)
+    if (violation) found = { seed: options.seed, schedule, violation }
+
+    total = { schedules: total.schedules + 1, actions: total.actions + schedule.actions.length }
+    onProgress?.(total)
   }
-  return { schedules, actions, found, never: [...awaited] }
+  return { ...total, found, never: coverage.never() }
 }
 
 /**
- * Step 6, rules 20 to 24.
- * Runs one random schedule, up to its first violation. Any `sometimes` property that is satisfied is removed from
- * `awaited`.
+ * Step 5, rules 20 to 22.
+ * Makes up one schedule from its seed, and runs it on a new cluster until it is long enough or breaks a property.
  */
-export function runRandomSchedule(
-  raft: ExtendedRaft,
-  servers: number,
-  seed: number,
-  length: number,
-  properties: readonly Property[],
-  awaited: Set<string>,
-): Replayed {
+export function runRandomSchedule(options: ScheduleOptions & { readonly raft: ExtendedRaft }): Replayed {
+  const { raft, servers, seed, length, properties } = options
   const next = random(seed)
   const mix = drawFaultMix(next)
   // Only our tools pass a Raft with `moreActions`. You can leave `ownAction` out, and always call `choose`.
@@ -77,14 +70,6 @@ export function runRandomSchedule(
     actions.push(action)
     world = attempted.world
     violation = attempted.violation
-
-    if (awaited.size > 0 && attempted.transition) {
-      for (const property of properties) {
-        if (property.kind === "sometimes" && awaited.has(property.name) && property.happens(attempted.transition)) {
-          awaited.delete(property.name)
-        }
-      }
-    }
   }
   return { world, schedule: { servers, actions }, violation }
 }
@@ -110,7 +95,7 @@ interface FaultMix {
 }
 
 /**
- * Step 7, rules 25 and 26.
+ * Step 7, rule 26.
  * Half of the schedules have frequent elections, and the others diverging logs. One in ten also has a partition.
  */
 export function drawFaultMix(next: Random): FaultMix {
@@ -155,7 +140,7 @@ function divergingLogsMix(next: Random): FaultMix {
 const maxInFlight = 30
 
 /**
- * Step 7, rules 25 and 26.
+ * Steps 6 and 7, rules 25 and 26.
  * Draws the next action according to the fault mix. `count` selects the command, if the action is a proposal.
  */
 export function choose({ nodes, inFlight }: World, mix: FaultMix, next: Random, count: number): Action {

@@ -191,58 +191,73 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     },
   )
 
-  test("8c.8", "`never` lists the `sometimes` properties that never held during the search", { rules: [23] }, () => {
-    const isCrash = ({ before, after, effects }: Transition) =>
-      before.role === "leader" &&
-      after.role === "follower" &&
-      effects.length === 0 &&
-      before.currentTerm === after.currentTerm
+  test(
+    "8c.8",
+    "`never` lists the `sometimes` properties that never held during the search",
+    { rules: [23], points: 0 },
+    () => {
+      const isCrash = ({ before, after, effects }: Transition) =>
+        before.role === "leader" &&
+        after.role === "follower" &&
+        effects.length === 0 &&
+        before.currentTerm === after.currentTerm
 
-    const conditions: readonly (readonly [string, (transition: Transition) => boolean])[] = [
-      ["term 4", ({ after }) => after.currentTerm >= 4],
-      ["term 9", ({ after }) => after.currentTerm >= 9],
-      ["term 14", ({ after }) => after.currentTerm >= 14],
-      ["n3 leads term 1", ({ history }) => history.leaders[1] === "n3"],
-      ["n2 leads term 2", ({ history }) => history.leaders[2] === "n2"],
-      ["two leaders at once", ({ nodes }) => nodes.filter(({ role }) => role === "leader").length > 1],
-      ["a log of 8", ({ after }) => lastIndex(after.log) >= 8],
-      ["five committed", ({ history }) => history.committed.length >= 5],
-      ["a leader crashes", isCrash],
-      ["term minus one", ({ after }) => after.currentTerm === -1],
-    ]
-    const rare = conditions.map(([name, condition], i) => happens(name, i % 2 === 0 ? "step" : "state", condition))
+      const conditions: readonly (readonly [string, (transition: Transition) => boolean])[] = [
+        ["term 4", ({ after }) => after.currentTerm >= 4],
+        ["term 9", ({ after }) => after.currentTerm >= 9],
+        ["term 14", ({ after }) => after.currentTerm >= 14],
+        ["n3 leads term 1", ({ history }) => history.leaders[1] === "n3"],
+        ["n2 leads term 2", ({ history }) => history.leaders[2] === "n2"],
+        ["two leaders at once", ({ nodes }) => nodes.filter(({ role }) => role === "leader").length > 1],
+        ["a log of 8", ({ after }) => lastIndex(after.log) >= 8],
+        ["five committed", ({ history }) => history.committed.length >= 5],
+        ["a leader crashes", isCrash],
+        ["term minus one", ({ after }) => after.currentTerm === -1],
+      ]
+      const rare = conditions.map(([name, condition], i) => happens(name, i % 2 === 0 ? "step" : "state", condition))
 
-    for (let seed = 1; seed <= 16; seed++) {
-      const missing = new Map(conditions)
-      const watch = observer((transition) => {
-        for (const [name, condition] of missing) {
-          if (condition(transition)) missing.delete(name)
-        }
+      for (let seed = 1; seed <= 16; seed++) {
+        const missing = new Map(conditions)
+        const watch = observer((transition) => {
+          for (const [name, condition] of missing) {
+            if (condition(transition)) missing.delete(name)
+          }
+        })
+
+        const options = { raft: referenceRaft, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
+        const { never } = project.search({ ...options, properties: [watch, ...rare] })
+        assertEqual(
+          never.toSorted(),
+          [...missing.keys()].toSorted(),
+          `a correct Raft\n${formatOptions(options)}: \`never\``,
+        )
+      }
+
+      const { never } = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 3 })
+      const missing = sometimesNames.filter((name) => never.includes(name))
+      assertEqual(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
+
+      const properties = [noServer("always broken", () => true), happens("impossible", "step", () => false)]
+      const failed = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 1, properties })
+      assertEqual(failed.never, ["impossible"], 'a search that finds a violation before "impossible" has held: `never`')
+
+      const bothAtOnce = [noServer("always broken", () => true), happens("always holds", "step", () => true)]
+      const stopped = project.search({
+        raft: timeoutCounters,
+        servers: 2,
+        seed: 1,
+        schedules: 1,
+        properties: bothAtOnce,
       })
-
-      const options = { raft: referenceRaft, servers: 3, seed, schedules: 1 + (seed % 5), actions: 90 }
-      const { never } = project.search({ ...options, properties: [watch, ...rare] })
       assertEqual(
-        never.toSorted(),
-        [...missing.keys()].toSorted(),
-        `a correct Raft\n${formatOptions(options)}: \`never\``,
+        stopped.never,
+        [],
+        'a search whose first transition is a violation, and "always holds" there: `never`',
       )
-    }
+    },
+  )
 
-    const { never } = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 3 })
-    const missing = sometimesNames.filter((name) => never.includes(name))
-    assertEqual(missing, sometimesNames, "a protocol without leaders: the `sometimes` properties listed in `never`")
-
-    const properties = [noServer("always broken", () => true), happens("impossible", "step", () => false)]
-    const failed = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 1, properties })
-    assertEqual(failed.never, ["impossible"], 'a search that finds a violation before "impossible" has held: `never`')
-
-    const bothAtOnce = [noServer("always broken", () => true), happens("always holds", "step", () => true)]
-    const stopped = project.search({ raft: timeoutCounters, servers: 2, seed: 1, schedules: 1, properties: bothAtOnce })
-    assertEqual(stopped.never, [], 'a search whose first transition is a violation, and "always holds" there: `never`')
-  })
-
-  test("8c.9", "a step that throws is reported", { rules: [24] }, () => {
+  test("8c.9", "a step that throws is reported", { rules: [24], points: 0 }, () => {
     const throwConditions: readonly { what: string; shouldThrow: (node: RaftNode, type: string) => boolean }[] = [
       {
         what: "starts an election in term 3",
@@ -273,7 +288,7 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     }
   })
 
-  test("8c.10", "an error that does not come from `step` is rethrown", { rules: [24] }, () => {
+  test("8c.10", "an error that does not come from `step` is rethrown", { rules: [24], points: 0 }, () => {
     // The first schedule may have no crash. The error then comes when the second one begins.
     for (let seed = 1; seed <= 10; seed++) {
       const search = () =>

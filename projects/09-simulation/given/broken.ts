@@ -11,7 +11,4 @@ export class Broken extends Error {
   }
 }
 
-/** Provided. Formats an error's name and message for display. */
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-}
+export { messageOf } from "../../08-testing/given/attempt.ts"

@@ -11,7 +11,8 @@ import type {
   RaftNode,
   ServerId,
 } from "../../../projects/03-planning/contract.ts"
-import { lastIndex, sameEntry } from "../../08-testing/log.ts"
+import { sameEntry } from "../../../projects/08-testing/given/entries.ts"
+import { lastIndex } from "../../08-testing/log.ts"
 import { formatLog } from "../../08-testing/format.ts"
 import { formatMessage } from "../../08-testing/optional/format-steps.ts"
 import { lastNew, others, type Observed } from "./observe.ts"

@@ -1,5 +1,6 @@
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
-import { entryAt, lastIndex, sameEntry, termAt } from "../../08-testing/log.ts"
+import { entryAt, sameEntry } from "../../../projects/08-testing/given/entries.ts"
+import { lastIndex, termAt } from "../../08-testing/log.ts"
 
 /** Describes how a message contradicts its sender's state. Returns `null` if it does not. */
 export function findInconsistency(before: RaftNode, after: RaftNode, message: Message): string | null {

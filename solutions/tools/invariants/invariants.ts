@@ -1,7 +1,8 @@
 import type { Effect, Index, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always, Violation } from "../../../projects/08-testing/contract.ts"
 import { findInconsistency } from "./inconsistency.ts"
-import { entryAt, lastDifference, lastIndex, sameEntry } from "../../08-testing/log.ts"
+import { entryAt, sameEntry } from "../../../projects/08-testing/given/entries.ts"
+import { lastDifference, lastIndex } from "../../08-testing/log.ts"
 import { formatLog } from "../../08-testing/format.ts"
 import { formatMessage } from "../../08-testing/optional/format-steps.ts"
 

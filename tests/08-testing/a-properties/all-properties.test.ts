@@ -4,7 +4,7 @@ import { test, forSeeds, group, assertTrue, assertMatches, assertEqual, settings
 import type { Property } from "../../../projects/08-testing/contract.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { candidate, entries, leader, logOf, server } from "../../support/raft/build.ts"
-import { figure3, inspect, properties } from "../../support/reference.ts"
+import { figure3, inspect, lastIndex, properties } from "../../support/reference.ts"
 import { formatAction, formatTransition } from "../support/format.ts"
 import { happens, sometimesNames, stateProperty } from "../../support/protocols/toy-properties.ts"
 import { committed, transitionOf, otherCommandAt } from "../support/transitions.ts"
@@ -138,6 +138,9 @@ group("8a", "Properties", () => {
           for (const { transition, action } of randomSteps(raft, { servers: 3, seed, length: 250 })) {
             if (!transition) continue
 
+            // Rule 7 leaves open whether a server that has lost an applied entry breaks State Machine Safety.
+            if (transition.nodes.some(({ log, lastApplied }) => lastApplied > lastIndex(log))) continue
+
             const expected = figure3.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
             const got = underTest.filter((property) => property.broken(transition) !== null).map(({ name }) => name)
             // Format the transition only on a mismatch, because formatting is the slowest part of this loop.
@@ -237,43 +240,48 @@ group("8a", "Properties", () => {
     },
   )
 
-  test("8a.27", "`inspect` returns the first broken property's name and description", { rules: [11] }, () => {
-    const fine = stateProperty("fine", () => null)
-    const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
-    const wrong = stateProperty("wrong", () => "all wrong")
-    const rare = happens("rare", "step", () => true)
-    const transition = transitionOf({ after: { id: "n2", currentTerm: 7 } })
+  test(
+    "8a.27",
+    "`inspect` returns the first broken property's name and description",
+    { rules: [3, 11], points: 0 },
+    () => {
+      const fine = stateProperty("fine", () => null)
+      const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
+      const wrong = stateProperty("wrong", () => "all wrong")
+      const rare = happens("rare", "step", () => true)
+      const transition = transitionOf({ after: { id: "n2", currentTerm: 7 } })
 
-    const assertInspect = (properties: readonly Property[], expected: unknown) => {
-      const names = properties.map(({ name }) => name).join(", ")
+      const assertInspect = (properties: readonly Property[], expected: unknown) => {
+        const names = properties.map(({ name }) => name).join(", ")
+        assertMatches(
+          project.inspect(properties, transition),
+          expected,
+          `inspect: ${names}\n${formatTransition(transition)}`,
+        )
+      }
+
+      assertInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
+      assertInspect([wrong, late], { property: "wrong", what: "all wrong" })
+      assertInspect([fine, rare], null)
+      assertInspect([], null)
+
+      forSeeds({ first: 822, count: 20 }, (seed) => {
+        const random = new Random(seed)
+        const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
+        assertInspect(list, inspect(list, transition))
+      })
+
+      const twoLeaders = transitionOf({
+        before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
+        after: { id: "n2", role: "leader" },
+        history: { leaders: { 7: "n1" } },
+      })
+      const what = violationOf("Election Safety", twoLeaders)
       assertMatches(
-        project.inspect(properties, transition),
-        expected,
-        `inspect: ${names}\n${formatTransition(transition)}`,
+        project.inspect(project.properties, twoLeaders),
+        { property: "Election Safety", what },
+        `inspect, all of \`properties\`\n${formatTransition(twoLeaders)}`,
       )
-    }
-
-    assertInspect([fine, rare, late, wrong], { property: "late", what: "late: n2" })
-    assertInspect([wrong, late], { property: "wrong", what: "all wrong" })
-    assertInspect([fine, rare], null)
-    assertInspect([], null)
-
-    forSeeds({ first: 822, count: 20 }, (seed) => {
-      const random = new Random(seed)
-      const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
-      assertInspect(list, inspect(list, transition))
-    })
-
-    const twoLeaders = transitionOf({
-      before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
-      after: { id: "n2", role: "leader" },
-      history: { leaders: { 7: "n1" } },
-    })
-    const what = violationOf("Election Safety", twoLeaders)
-    assertMatches(
-      project.inspect(project.properties, twoLeaders),
-      { property: "Election Safety", what },
-      `inspect, all of \`properties\`\n${formatTransition(twoLeaders)}`,
-    )
-  })
+    },
+  )
 })

@@ -1,6 +1,6 @@
 // Tests of `remember`, which updates the history variables after a server's step.
 // The shorthand for transitions and history variables is explained in `../support/transitions.ts`.
-import { test, group, assertTrue, assertMatches, assertEqual, show } from "#suite"
+import { test, group, assertMatches, assertEqual, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { HistoryVariables } from "../../../projects/08-testing/contract.ts"
 import { candidate, compacted, entries, leader, logOf, server } from "../../support/raft/build.ts"
@@ -26,9 +26,7 @@ function assertRemembers(before: Partial<HistoryVariables>, node: RaftNode, chan
 }
 
 function assertSameHistory(before: Partial<HistoryVariables>, node: RaftNode): void {
-  const { history, got, scenario } = callRemember(before, node)
-  const description = show(got) === show(history) ? "a copy of it" : show(got)
-  assertTrue(got === history, { scenario, expected: "the history object that was passed in", got: description })
+  assertRemembers(before, node, {})
 }
 
 group("8a", "Properties", () => {
@@ -146,7 +144,7 @@ group("8a", "Properties", () => {
     )
   })
 
-  test("8a.6", "when nothing is new, `remember` returns the same history object", { rules: [2] }, () => {
+  test("8a.6", "when nothing is new, `remember` leaves the history as it is", { rules: [2] }, () => {
     const history = {
       leaders: { 7: "n2" },
       committed: committed({ term: 1, by: 7 }),

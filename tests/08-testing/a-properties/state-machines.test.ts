@@ -193,10 +193,5 @@ group("8a", "Properties", () => {
         history,
       }),
     )
-
-    assertHolds(
-      "its log ends before its lastApplied",
-      transitionOf({ before, after: { id: "n2", log: logOf(1, 2) }, history }),
-    )
   })
 })

@@ -79,7 +79,7 @@ group("8b", "The cluster", () => {
   test(
     "8b.1",
     "`begin` creates n1 to nN with `initialNode`, no messages in flight and an empty history",
-    { rules: [12] },
+    { rules: [12], points: 0 },
     () => {
       for (const n of [1, 2, 3, 5]) {
         const nodes = servers(n).map((id) => server(id, { voters: servers(n) }))
@@ -92,7 +92,7 @@ group("8b", "The cluster", () => {
     },
   )
 
-  test("8b.2", "`begin` rejects an invalid number of servers", { rules: [12] }, () => {
+  test("8b.2", "`begin` rejects an invalid number of servers", { rules: [12], points: 0 }, () => {
     for (const n of [0, -3, 1.5, Number.NaN]) {
       assertThrows(
         () => project.begin(referenceRaft, n),
@@ -328,7 +328,7 @@ group("8b", "The cluster", () => {
     },
   )
 
-  test("8b.14", "`act` returns null for an impossible action", { rules: [17] }, () => {
+  test("8b.14", "`act` returns null for an impossible action", { rules: [17], points: 0 }, () => {
     const misaddressed = requestVote({ from: "n1", to: "n9", term: 1 }) // n9 is not in the cluster
     const world = worldOf([m1, misaddressed])
     const impossible = [
@@ -391,7 +391,7 @@ group("8b", "The cluster", () => {
     }
   })
 
-  test("8b.17", "`replay` performs the actions in order and skips impossible ones", { rules: [19] }, () => {
+  test("8b.17", "`replay` performs the actions in order and skips impossible ones", { rules: [19], points: 0 }, () => {
     const schedule = scheduleOf(2, [
       propose("n1", "a"),
       propose("n7", "b"),
@@ -414,7 +414,7 @@ group("8b", "The cluster", () => {
     assertEqual(nothing.world, project.begin(commandLoggers, 3), "replay of an empty schedule: the cluster state")
   })
 
-  test("8b.18", "`replay` stops after the first action that breaks a property", { rules: [19] }, () => {
+  test("8b.18", "`replay` stops after the first action that breaks a property", { rules: [19], points: 0 }, () => {
     const schedule = scheduleOf(2, [
       heartbeat("n1"),
       heartbeat("n2"),
@@ -447,7 +447,7 @@ group("8b", "The cluster", () => {
     )
   })
 
-  test("8b.19", "a step that throws counts as a violation", { rules: [19] }, () => {
+  test("8b.19", "a step that throws counts as a violation", { rules: [19], points: 0 }, () => {
     const schedule = scheduleOf(1, [
       timeout("n1"),
       heartbeat("n1"),
@@ -470,7 +470,7 @@ group("8b", "The cluster", () => {
     assertEqual(taken.actions.length, 5, `${scenario}\nreplay: the actions taken, including the one that throws`)
   })
 
-  test("8b.20", "`replay` checks `properties` by default", { rules: [19] }, () => {
+  test("8b.20", "`replay` checks `properties` by default", { rules: [19], points: 0 }, () => {
     const requests = [
       timeout("n1"),
       timeout("n2"),

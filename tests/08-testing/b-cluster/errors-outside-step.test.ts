@@ -7,7 +7,7 @@ import { throwingProperty } from "../../support/protocols/toy-properties.ts"
 import { failingRestart } from "../support/toy-protocols.ts"
 
 group("8b", "The cluster", () => {
-  test("8b.22", "an error that does not come from `step` is rethrown", { rules: [19] }, () => {
+  test("8b.22", "an error that does not come from `step` is rethrown", { rules: [19], points: 0 }, () => {
     const schedule = scheduleOf(1, [heartbeat("n1"), crash("n1")])
     const scenario = "replay: n1 gets a heartbeat, and crashes; while it restarts, `initialNode` throws a RangeError"
     assertThrows(

@@ -13,7 +13,7 @@ export function* randomSteps(
   raft: Raft,
   { servers, seed, length }: { servers: number; seed: number; length: number },
 ): Generator<ScheduleStep> {
-  const { schedule } = runRandomSchedule(raft, servers, seed, length, figure3, new Set())
+  const { schedule } = runRandomSchedule({ raft, servers, seed, length, properties: figure3 })
   let before = begin(raft, servers)
   for (const action of schedule.actions) {
     const acted = act(raft, before, action)

@@ -2,7 +2,7 @@
  * The common start of the commands that test a Raft, such as `search` and `simulate`: load the Raft and the tools, and
  * print which were chosen.
  */
-import type { CodeSource } from "../../test-runner/compile/code-source.ts"
+import { referenceSource, type CodeSource } from "../../test-runner/compile/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
 import type { Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -21,6 +21,14 @@ export interface ToolChoice extends RaftOptions {
   readonly tools: CodeOwner | undefined
 }
 
+/** What a command needs to know in order to suggest the reference tools in place of the student's. */
+export interface ToolOrigin {
+  /** Whether this export of the tools is the student's, and not the reference solution's. */
+  isOwn(name: string): boolean
+  /** Like `ChosenRaft.repeatOptions`, but with the reference tools. */
+  readonly referenceOptions: string
+}
+
 /**
  * Selects a Raft and the tools, prints the selection below a heading, and calls `work`.
  * @param stage  the project that provides the tools
@@ -31,7 +39,7 @@ export async function withRaft<T, Tools extends object>(
   stage: Stage,
   options: ToolChoice,
   load: (tools: CodeSource, chosen: ChosenRaft) => Promise<Tools>,
-  work: (chosen: ChosenRaft, tools: Tools, source: CodeSource) => T | Promise<T>,
+  work: (chosen: ChosenRaft, tools: Tools, origin: ToolOrigin) => T | Promise<T>,
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
@@ -61,7 +69,11 @@ export async function withRaft<T, Tools extends object>(
     print(`${heading.join("\n")}\n`)
 
     const toolsOption = options.tools === undefined ? "" : ` --tools ${options.tools}`
-    return await work({ ...chosen, repeatOptions: chosen.repeatOptions + toolsOption }, tools, source)
+    const origin: ToolOrigin = {
+      isOwn: (name) => source !== referenceSource && !fallbacks.some((fallback) => fallback.name === name),
+      referenceOptions: `${chosen.repeatOptions} --tools reference`,
+    }
+    return await work({ ...chosen, repeatOptions: chosen.repeatOptions + toolsOption }, tools, origin)
   } catch (error) {
     throw withAdvice(error, options)
   } finally {

@@ -66,7 +66,7 @@ const recovery: Test = {
     const actions = 100
 
     for (const [seed, servers] of clusterSizes.entries()) {
-      const { world, violation } = runRandomSchedule(raft, servers, seed, actions, properties, new Set())
+      const { world, violation } = runRandomSchedule({ raft, servers, seed, length: actions, properties })
       if (violation) throw new Error(`${violation.property}: ${violation.what}`)
       recover(raft, world)
     }

@@ -1,6 +1,6 @@
 // Helpers for the tests: run a test on many cases, and freeze its inputs.
 
-import { messageOf } from "../../world.ts"
+import { messageOf } from "../../../../projects/08-testing/given/attempt.ts"
 
 /** Runs a test on every case. If a case fails, the error message includes that case. */
 export function forAll<T>(cases: readonly T[], test: (each: T) => void): void {

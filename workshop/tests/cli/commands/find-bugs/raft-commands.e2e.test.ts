@@ -216,6 +216,18 @@ test("code that is not written is recognized, whatever its error says", async ()
   await clone.expectUsageError("simulate --tools mine --on mine --faults many", /restart is missing.* --on mine/)
 })
 
+test("when a student's own fuzzer finds nothing, the last line names the reference's", async () => {
+  for (const name of ["03-planning", "04-the-log", "05-log-replication", "06-consensus"]) clone.solve(name)
+  clone.copyStudentWork("07-leader-election")
+  clone.copyStudentWork("08-testing")
+
+  const own = await clone.expectSuccess("search --tools mine --servers 4 --schedules 9")
+  expect(own.out).toMatch(/npx workshop search --servers 4 --seed 1 --tools reference\n$/)
+
+  const ours = await clone.expectSuccess("search --tools reference --schedules 9")
+  expect(ours.out).not.toContain("npx workshop")
+})
+
 test.each(["search", "simulate --until-failure"])("%s says that it has stopped only when it has", async (command) => {
   clone.solve("07-leader-election")
 
