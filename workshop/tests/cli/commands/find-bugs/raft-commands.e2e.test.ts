@@ -221,11 +221,11 @@ test("when a student's own fuzzer finds nothing, the last line names the referen
   clone.copyStudentWork("07-leader-election")
   clone.copyStudentWork("08-testing")
 
-  const own = await clone.expectSuccess("search --tools mine --servers 4 --schedules 9")
-  expect(own.out).toMatch(/npx workshop search --servers 4 --seed 1 --tools reference\n$/)
+  const lastLine = /npx workshop search --servers 4 --seed 1 --tools reference\s*$/
+  await clone.expectSuccess("search --tools mine --servers 4 --schedules 9", lastLine)
 
-  const ours = await clone.expectSuccess("search --tools reference --schedules 9")
-  expect(ours.out).not.toContain("npx workshop")
+  const withOurs = await clone.expectSuccess("search --tools reference --schedules 9", "no violation")
+  expect(withOurs).not.toContain("npx workshop")
 })
 
 test.each(["search", "simulate --until-failure"])("%s says that it has stopped only when it has", async (command) => {
