@@ -74,7 +74,7 @@ const logMatching: Always & Unchanged = {
 }
 
 /**
- * Step 2, rules 6 and 8.
+ * Steps 2 and 3, rules 6 and 8.
  * Figure 3: an entry committed in some term is in the logs of the leaders of all later terms.
  */
 const leaderCompleteness: Always & Unchanged = {

@@ -141,7 +141,7 @@ group("8c", "The fuzzer", { timeFactor: 6 }, () => {
     }
   })
 
-  test("8c.6", "the first violation ends the search, however late it occurs", { rules: [22] }, () => {
+  test("8c.6", "the first violation ends the search, however late it occurs", { rules: [21, 22] }, () => {
     const milestones = [1, 3, 6, 9, 12, 15].flatMap((n) => [
       { what: `term ${n}`, hasReached: ({ currentTerm }: RaftNode) => currentTerm >= n },
       { what: `entry ${n}`, hasReached: ({ log }: RaftNode) => log.entries.length >= n },

@@ -78,7 +78,7 @@ group("8a", "Properties", () => {
       )
 
       verdictsOf("Log Matching").assertMentions(
-        ["n1", "n3", 2],
+        ["n1", "n3"], // either index helps: the one at which the logs match, or the one at which they differ
         transitionOf({
           before: [server("n1", { currentTerm, log: shiftedLog(41, 41, 45, 45) })],
           after: { id: "n3", currentTerm, log: shiftedLog(41, 44, 45, 45) },

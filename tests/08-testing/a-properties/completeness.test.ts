@@ -279,15 +279,6 @@ group("8a", "Properties", () => {
       )
 
       assertHolds(
-        "it leads term 7 itself, so the entry was not committed in an earlier term",
-        transitionOf({
-          before: [candidate("n3", { currentTerm: 7, log: logOf(1) })],
-          after: { id: "n3", role: "leader" },
-          history,
-        }),
-      )
-
-      assertHolds(
         "the term 5 leader lacks the entry, but its term precedes the commit",
         transitionOf({
           before: [
@@ -296,6 +287,15 @@ group("8a", "Properties", () => {
           ],
           after: { id: "n1", commitIndex: 3 },
           history: { leaders: { 5: "n3", 7: "n1" }, committed: committed({ term: 1, by: 1 }, { term: 2, by: 7 }) },
+        }),
+      )
+
+      assertHolds(
+        "it leads term 7 itself, so the entry was not committed in an earlier term",
+        transitionOf({
+          before: [candidate("n3", { currentTerm: 7, log: logOf(1) })],
+          after: { id: "n3", role: "leader" },
+          history: { ...history, leaders: {} },
         }),
       )
 
