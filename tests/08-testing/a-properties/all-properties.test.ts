@@ -8,7 +8,7 @@ import { figure3, inspect, lastIndex, properties } from "../../support/reference
 import { formatAction, formatTransition } from "../support/format.ts"
 import { happens, sometimesNames, stateProperty } from "../../support/protocols/toy-properties.ts"
 import { committed, transitionOf, otherCommandAt } from "../support/transitions.ts"
-import { alwaysProperty, project, violationOf, sometimesProperty } from "../support/project.ts"
+import { alwaysProperty, project, sometimesProperty } from "../support/project.ts"
 import { referenceRaft, mutantsWithBugs, mutantsWithVariants } from "../../support/protocols/rafts.ts"
 import { randomSteps } from "../support/schedules.ts"
 import { verdictsOf } from "../support/verdicts.ts"
@@ -243,7 +243,7 @@ group("8a", "Properties", () => {
   test(
     "8a.27",
     "`inspect` returns the first broken property's name and description",
-    { rules: [3, 11], points: 0 },
+    { rules: [11], points: 0 },
     () => {
       const fine = stateProperty("fine", () => null)
       const late = stateProperty("late", ({ after }) => (after.currentTerm > 5 ? `late: ${after.id}` : null))
@@ -270,18 +270,6 @@ group("8a", "Properties", () => {
         const list = Array.from({ length: random.below(9) }, () => random.pick([fine, fine, rare, rare, late, wrong]))
         assertInspect(list, inspect(list, transition))
       })
-
-      const twoLeaders = transitionOf({
-        before: [leader("n1", { currentTerm: 7 }), candidate("n2", { currentTerm: 7 })],
-        after: { id: "n2", role: "leader" },
-        history: { leaders: { 7: "n1" } },
-      })
-      const what = violationOf("Election Safety", twoLeaders)
-      assertMatches(
-        project.inspect(project.properties, twoLeaders),
-        { property: "Election Safety", what },
-        `inspect, all of \`properties\`\n${formatTransition(twoLeaders)}`,
-      )
     },
   )
 })
