@@ -26,6 +26,14 @@ const closeTimeoutMs = 1_000
 /** Formats an address as `host:port`. */
 export const nameOf = ({ host, port }: Address): string => `${host}:${port}`
 
+/** Returns the first word of an error reply, such as `TRYAGAIN`, or `null` for a reply that is not an error. */
+export function errorCode(reply: RespValue): string | null {
+  if (reply.type !== "error") return null
+
+  const [word = ""] = reply.value.split(" ")
+  return word
+}
+
 /** Returns the address in the error reply `MOVED <slot> <host>:<port>`, or `null` for any other reply. */
 export function movedTo(reply: RespValue): Address | null {
   if (reply.type !== "error") return null

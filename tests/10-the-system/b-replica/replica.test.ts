@@ -29,18 +29,23 @@ import { serviceOf } from "../support/replica/model.ts"
 import { TestReplica, startCandidate, startFollower, startLeader } from "../support/replica/replicas.ts"
 
 group("10b", "The replica", () => {
-  test("10b.1", "a replica starts with the given node, nothing applied, and no waiting clients", { rules: [3] }, () => {
-    const saved = { currentTerm: 4, votedFor: "n1", log: logOf(1, 4) }
-    for (const node of [server("n2", saved), server("n2", { ...saved, leader: "n1" }), leader("n1", saved)]) {
-      const replica = project.startReplica(node)
-      assertEqual(replica.node, node, "startReplica: the node")
-      assertMatches(
-        replica.service,
-        { machine: exactly(project.machine.initial), waiting: [] },
-        "startReplica: the service",
-      )
-    }
-  })
+  test(
+    "10b.1",
+    "a replica starts with the given node, nothing applied, and no waiting clients",
+    { rules: [3], points: 0 },
+    () => {
+      const saved = { currentTerm: 4, votedFor: "n1", log: logOf(1, 4) }
+      for (const node of [server("n2", saved), server("n2", { ...saved, leader: "n1" }), leader("n1", saved)]) {
+        const replica = project.startReplica(node)
+        assertEqual(replica.node, node, "startReplica: the node")
+        assertMatches(
+          replica.service,
+          { machine: exactly(project.machine.initial), waiting: [] },
+          "startReplica: the service",
+        )
+      }
+    },
+  )
 
   test("10b.2", "a leader appends the request to its log and does not reply yet", { rules: [4] }, () => {
     const n1 = startLeader({ currentTerm: 5 })
@@ -237,7 +242,7 @@ group("10b", "The replica", () => {
     n1.assertLogIsEmpty()
   })
 
-  test("10b.11", "MOVED has exactly the leader's address, with brackets for IPv6", { rules: [9] }, () => {
+  test("10b.11", "MOVED has exactly the leader's address, with brackets for IPv6", { rules: [9], points: 0 }, () => {
     const away = { raft: { host: "::1", port: 1 }, client: { host: "2001:db8::7", port: 99 } }
     const replica = project.startReplica<string>(server("n2", { currentTerm: 3, leader: "n3" }))
     const input = request("a", "GET k")
@@ -268,7 +273,7 @@ group("10b", "The replica", () => {
     }
   })
 
-  test("10b.12", "without a known leader, the reply is CLUSTERDOWN, with a reason", { rules: [10] }, () => {
+  test("10b.12", "without a known leader, the reply is CLUSTERDOWN, with a reason", { rules: [10], points: 0 }, () => {
     let n1 = startFollower({ currentTerm: 5 })
     n1.handle(request("a", "GET k"))
     n1.assertReplies({ a: errorWith("CLUSTERDOWN") })

@@ -220,7 +220,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.17",
     "a paused leader is replaced, and becomes a follower when resumed",
-    { rules: [30] },
+    { rules: [30], points: 0 },
     async ({ after }) => {
       const testCluster = await startCluster(after)
       const first = await testCluster.leader()
@@ -258,7 +258,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.18",
     "after a stepdown, a new term starts and the service continues",
-    { rules: [30] },
+    { rules: [30], points: 0 },
     async ({ after }) => {
       const testCluster = await startCluster(after)
       const first = await testCluster.leader()
@@ -285,7 +285,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.23",
     "close ends pending requests, frees both ports, and can be called twice",
-    { rules: [31] },
+    { rules: [31], points: 0 },
     async ({ after }) => {
       const testCluster = await startCluster(after)
       const leader = await testCluster.leader()
@@ -325,7 +325,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.27",
     "a server whose disk fails shuts itself down, and `ended` has the error",
-    { rules: [27, 31] },
+    { rules: [27, 31], points: 0 },
     async ({ after }) => {
       const disk = new Disk()
       const timing = { election: [10, 20] } as const

@@ -193,7 +193,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
   test(
     "10e.20",
     "a paused engine only queues; a resumed one continues, with its timers",
-    { rules: [30] },
+    { rules: [30], points: 0 },
     async ({ after }) => {
       const alone = sequences(["put", "request", "pause", "run"], { length: 3 }).filter((actions) =>
         actions.includes("pause"),
@@ -202,35 +202,40 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
     },
   )
 
-  test("10e.24", "close is final, and every client gets exactly one reply", { rules: [26, 31] }, async ({ after }) => {
-    const all = sequences(["inputs", "pause", "resume", "run", "close"], { length: 4 })
-    const withClose = all.filter((actions) => actions.includes("close"))
-    await trySequences(after, withClose)
+  test(
+    "10e.24",
+    "close is final, and every client gets exactly one reply",
+    { rules: [26, 31], points: 0 },
+    async ({ after }) => {
+      const all = sequences(["inputs", "pause", "resume", "run", "close"], { length: 4 })
+      const withClose = all.filter((actions) => actions.includes("close"))
+      await trySequences(after, withClose)
 
-    const engines: WatchedEngine[] = []
-    for (const atEvent of ["reply a OK", "reply slow-c UNKNOWN"]) {
-      for (const action of ["close", "inputs", "pause", "resume"] as const) {
-        const watched = new WatchedEngine(after)
-        reactTo(watched, atEvent, () => performAction(watched, action))
-        for (const name of ["a", "b", "slow-c", "slow-d"]) watched.request(name)
-        engines.push(watched)
+      const engines: WatchedEngine[] = []
+      for (const atEvent of ["reply a OK", "reply slow-c UNKNOWN"]) {
+        for (const action of ["close", "inputs", "pause", "resume"] as const) {
+          const watched = new WatchedEngine(after)
+          reactTo(watched, atEvent, () => performAction(watched, action))
+          for (const name of ["a", "b", "slow-c", "slow-d"]) watched.request(name)
+          engines.push(watched)
+        }
       }
-    }
 
-    const withShortTimeout = new WatchedEngine(after, { timeoutMs: 1 })
-    withShortTimeout.actions.push("the timeout is 1 ms")
-    reactTo(withShortTimeout, "reply slow-a UNKNOWN", () => withShortTimeout.close())
-    withShortTimeout.pause() // so that both are given up in one batch
-    for (const name of ["slow-a", "slow-b"]) withShortTimeout.request(name)
-    await wait(3)
-    engines.push(withShortTimeout)
+      const withShortTimeout = new WatchedEngine(after, { timeoutMs: 1 })
+      withShortTimeout.actions.push("the timeout is 1 ms")
+      reactTo(withShortTimeout, "reply slow-a UNKNOWN", () => withShortTimeout.close())
+      withShortTimeout.pause() // so that both are given up in one batch
+      for (const name of ["slow-a", "slow-b"]) withShortTimeout.request(name)
+      await wait(3)
+      engines.push(withShortTimeout)
 
-    await settle(engines)
-    for (const action of ["resume", "close"] as const) {
-      for (const watched of engines) watched[action]()
       await settle(engines)
-    }
-  })
+      for (const action of ["resume", "close"] as const) {
+        for (const watched of engines) watched[action]()
+        await settle(engines)
+      }
+    },
+  )
 
   test(
     "10e.26",

@@ -9,17 +9,22 @@ import { test, group, assertTrue, assertEqual, type After } from "#suite"
 import { settle, WatchedEngine } from "../support/server/watched-engine.ts"
 
 group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
-  test("10e.22", "a pause loses nothing, whatever the engine was doing", { rules: [26, 28, 30] }, async ({ after }) => {
-    const [first] = await assertCopesInEverySituation(after, (watched) => watched.pause())
-    const count = (start: string) => first?.executed.filter((event) => event.startsWith(start)).length
-    const scenario = `${first?.scenario}; the outputs of each batch begin with a save and end with a message`
-    assertEqual(count("send last"), count("save"), `${scenario}\nhow many of these messages were sent`)
-  })
+  test(
+    "10e.22",
+    "a pause loses nothing, whatever the engine was doing",
+    { rules: [26, 28, 30], points: 0 },
+    async ({ after }) => {
+      const [first] = await assertCopesInEverySituation(after, (watched) => watched.pause())
+      const count = (start: string) => first?.executed.filter((event) => event.startsWith(start)).length
+      const scenario = `${first?.scenario}; the outputs of each batch begin with a save and end with a message`
+      assertEqual(count("send last"), count("save"), `${scenario}\nhow many of these messages were sent`)
+    },
+  )
 
   test(
     "10e.25",
     "a closed engine leaves no timer that keeps the process alive",
-    { rules: [30, 31] },
+    { rules: [30, 31], points: 0 },
     async ({ after }) => {
       const timers = (): number => process.getActiveResourcesInfo().filter((name) => name === "Timeout").length
       for (const isPaused of [false, true]) {
@@ -53,7 +58,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.31",
     "close answers every client, whatever the engine was doing",
-    { rules: [26, 28, 30, 31] },
+    { rules: [26, 28, 30, 31], points: 0 },
     async ({ after }) => {
       await assertCopesInEverySituation(after, (watched) => watched.close())
     },
@@ -62,7 +67,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.32",
     "a save that fails leaves no client waiting, whatever the engine was doing",
-    { rules: [26, 27, 28, 30, 31] },
+    { rules: [26, 27, 28, 30, 31], points: 0 },
     async ({ after }) => {
       await assertCopesInEverySituation(after, (watched) => {
         onFirst(watched, "save", () => watched.breakWith(new Error("the disk is full"), "save throws"))

@@ -51,7 +51,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.28",
     "whatever `onBroken` is given, the server closes its parts before `ended` resolves",
-    { rules: [31] },
+    { rules: [31], points: 0 },
     async ({ after }) => {
       await startOneServer(after) // fails with "not written" if the student has not written the server
       const cluster = await freeAddresses(1)
@@ -80,7 +80,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.29",
     "an engine that breaks while the server is starting leaves nothing in use",
-    { rules: [31] },
+    { rules: [31], points: 0 },
     async ({ after }) => {
       await startOneServer(after) // fails with "not written" if the student has not written the server
       const cluster = await freeAddresses(1)
@@ -110,7 +110,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
   test(
     "10e.30",
     "a server ends, and releases its lock, even if closing its disk throws",
-    { rules: [31] },
+    { rules: [31], points: 0 },
     async ({ after }) => {
       await startOneServer(after) // fails with "not written" if the student has not written the server
       const { server, calls } = await startWithFakeParts(after, await freeAddresses(1), "n1", { fails: "close throws" })

@@ -11,7 +11,7 @@
  *     restart electionTimeout   it restarts that timer
  */
 import { setTimeout as wait } from "node:timers/promises"
-import { citing, assertTrue, assertEqual, turn, type After } from "#suite"
+import { citing, assertTrue, assertEqual, rethrow, turn, type After } from "#suite"
 import type {
   ClientInput,
   Output,
@@ -82,6 +82,7 @@ export class WatchedEngine {
 
   #state: "running" | "paused" | "closed" = "running"
   #areTimersOn = false
+  #isBrokenByTest = false
   /** Whether the test is inside a call of one of the engine's methods. */
   #isInCall = false
   #calls = 0
@@ -204,6 +205,7 @@ export class WatchedEngine {
   /** Throws `error` into the engine, and expects the engine to close itself. Call this from `onEvent`. */
   breakWith(error: Error, action: string): never {
     this.actions.push(action)
+    this.#isBrokenByTest = true
     this.#expectClosed()
     throw error
   }
@@ -216,6 +218,9 @@ export class WatchedEngine {
   /** Fails if the engine has done something wrong, or has left something undone. */
   verify(): void {
     const { scenario } = this
+    // The engine catches what its own code throws, too. That error explains more than anything that follows from it.
+    if (this.errors.length > 0 && !this.#isBrokenByTest) rethrow(this.errors[0], scenario)
+
     this.#checkTimers()
     const problem = this.#problem
     if (problem) {
