@@ -12,12 +12,13 @@ import { plain } from "../../support/store/requests.ts"
 import { performAction, sequences, trySequences, inputTypes } from "../support/server/action-sequences.ts"
 import { settle, WatchedEngine, type FakeOutput } from "../support/server/watched-engine.ts"
 
-// These tests need no sockets. The option `weight` makes them run before those that wait for whole servers.
+// These tests need no sockets. The option `weight` makes them run before those that wait for whole servers. The
+// first three count as short tests, so a student is shown their failures before a whole server's, which say much less.
 group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () => {
   test(
     "10e.6",
     "the engine queues its inputs, and passes each to handleAll once, in order",
-    { rules: [26] },
+    { rules: [26], timeFactor: 1 },
     async ({ after }) => {
       const watched = new WatchedEngine(after)
       await watched.settle()
@@ -64,7 +65,7 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
   test(
     "10e.7",
     "an input that arrives while outputs are being executed is queued too",
-    { rules: [26] },
+    { rules: [26], timeFactor: 1 },
     async ({ after }) => {
       for (const atEvent of ["save 0 to 1", "send m1", "reply a OK"]) {
         for (const add of ["put", "request"] as const) {
@@ -78,38 +79,47 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
     },
   )
 
-  test("10e.11", "the engine executes every output, in the order given", { rules: [7, 26, 27] }, async ({ after }) => {
-    const more: readonly FakeOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
-    const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
-    // Each order is a list of indexes into `events`, and says which outputs `handleAll` returns. The save is not always
-    // first, because a leader may send entries before it saves them.
-    const orders = [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]
+  test(
+    "10e.11",
+    "the engine executes every output, in the order given",
+    { rules: [7, 26, 27], timeFactor: 1 },
+    async ({ after }) => {
+      const more: readonly FakeOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
+      const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
+      // Each order is a list of indexes into `events`, and says which outputs `handleAll` returns. The save is not always
+      // first, because a leader may send entries before it saves them.
+      const orders = [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]
 
-    for (const order of orders) {
-      const watched = new WatchedEngine(after)
-      watched.changeOutputs = (outputs) => {
-        const available = [...outputs, ...more]
-        return order.map((i) => available[i]).filter((output) => output !== undefined)
+      for (const order of orders) {
+        const watched = new WatchedEngine(after)
+        watched.changeOutputs = (outputs) => {
+          const available = [...outputs, ...more]
+          return order.map((i) => available[i]).filter((output) => output !== undefined)
+        }
+        watched.request("a")
+        await watched.settle()
+
+        const expected = order.map((i) => events[i])
+        const scenario = `${watched.scenario}; handleAll returns ${expected.join(", ")}`
+        assertEqual(watched.executed, expected, `${scenario}\nwhat the engine did`)
+        const { replica, node } = watched.engine
+        assertEqual(
+          [replica.node, node],
+          [{ calls: 1 }, { calls: 1 }],
+          `${scenario}\n\`replica.node\` and \`node\` afterwards`,
+        )
+
+        watched.changeOutputs = () => []
+        watched.put("m")
+        await watched.settle()
+        assertEqual(
+          watched.engine.node,
+          { calls: 2 },
+          `${scenario}; then a message has no outputs\n\`node\` afterwards`,
+        )
       }
-      watched.request("a")
-      await watched.settle()
-
-      const expected = order.map((i) => events[i])
-      const scenario = `${watched.scenario}; handleAll returns ${expected.join(", ")}`
-      assertEqual(watched.executed, expected, `${scenario}\nwhat the engine did`)
-      const { replica, node } = watched.engine
-      assertEqual(
-        [replica.node, node],
-        [{ calls: 1 }, { calls: 1 }],
-        `${scenario}\n\`replica.node\` and \`node\` afterwards`,
-      )
-
-      watched.changeOutputs = () => []
-      watched.put("m")
-      await watched.settle()
-      assertEqual(watched.engine.node, { calls: 2 }, `${scenario}; then a message has no outputs\n\`node\` afterwards`)
-    }
-  })
+    },
+  )
 
   test(
     "10e.16",
