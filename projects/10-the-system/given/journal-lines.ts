@@ -23,7 +23,7 @@ export interface Line {
 }
 
 const natural = z.int().nonnegative()
-/** Accepts any command that is present. `z.json()` is not used, because it would drop a key named `__proto__`. */
+/** A command may be any JSON, and is taken as it is. `z.json()` would drop a key named `__proto__`. */
 const command = z.custom<Json>((value) => value !== undefined)
 const lineSchema = z.strictObject({
   currentTerm: natural,

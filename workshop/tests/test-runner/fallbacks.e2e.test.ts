@@ -207,11 +207,6 @@ describe("code that a student has begun is not replaced", () => {
     await expectResults(files, { "11e.3": "passes", "11e.49": "not-written" })
   })
 
-  const startsReplica = edited(solved(10, "machine.ts"), "replica.ts", [
-    /notImplemented\("startReplica.*/,
-    "{ node, service: { machine: { store: {}, applied: 0, opened: 0, sessions: {} }, waiting: [] } }",
-  ])
-
   test.each([
     { where: "in the same file", name: "handleAll", imported: "", kind: "not-written" },
     // The student's `handle` and the reference's `handleAll` call each other until the stack overflows.
@@ -229,7 +224,7 @@ describe("code that a student has begun is not replaced", () => {
     },
   ])("a required function that only calls an optional one $where earns nothing", async ({ name, imported, kind }) => {
     const call = [/notImplemented\("handle",.*/, `${name}(cluster, replica, [input])`] as const
-    const files = edited(startsReplica, "replica.ts", call, [/^/, imported])
+    const files = edited(solved(10, "machine.ts"), "replica.ts", call, [/^/, imported])
 
     await expectResults(files, { "10b.2": kind })
   })

@@ -94,7 +94,7 @@ interface Copy {
 const allowedCopies = [
   // Project 11's provided code does in a few places what a project asks for.
   { name: "codec.ts", source: "solutions/03-planning/optional/codec.ts", size: 7 },
-  { name: "replies.ts", source: "solutions/10-the-system/replica.ts", size: 1 },
+  { name: "replies.ts", source: "solutions/10-the-system/replica.ts", size: 2 },
   { name: "start.ts", source: "solutions/10-the-system/optional/start.ts", size: 2 },
   { name: "progress.ts", source: "solutions/11-the-rest-of-raft/backtracking.ts", size: 3 },
 
