@@ -86,8 +86,8 @@ group("10e", "The engine, and whole servers", { timeFactor: 4, weight: 1 }, () =
     async ({ after }) => {
       const more: readonly FakeOutput[] = [{ type: "resetElectionTimer" }, { type: "send", message: "m" }]
       const events = ["save 0 to 1", "reply a OK", "restart electionTimeout", "send m"]
-      // Each order is a list of indexes into `events`, and says which outputs `handleAll` returns. The save is not always
-      // first, because a leader may send entries before it saves them.
+      // Each order is a list of indexes into `events`, and says which outputs `handleAll` returns. The save is not
+      // always first, because a leader may send entries before it saves them.
       const orders = [[0, 1, 2, 3], [0, 3, 2, 3, 1], [3, 0, 2, 1], [1], [3, 2, 1], [0, 2, 3, 0, 2, 1]]
 
       for (const order of orders) {

@@ -1,4 +1,4 @@
-/** Project 10's lesson starts a real cluster halfway through step 2. That must work with only the code written so far. */
+/** Project 10 starts a real cluster halfway through step 2. That must work with only the code written so far. */
 import { expect, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { readSkeletons } from "../../course/skeletons.ts"
