@@ -139,8 +139,8 @@ function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
 
 function SafeCards(props: LabProps) {
   const { view, session } = props
-  const { replay, fixed, search, now } = view
-  const canSearch = hasBackend(view.raft, session.data) && !now.nodes.some(hasProject11)
+  const { replay, fixed, search } = view
+  const canSearch = hasBackend(view.raft, session.data)
   const safeSteps = `These ${replay.actions.length} steps are safe${fixed ? " now" : describeFallback(replay)}`
 
   return (

@@ -10,6 +10,7 @@ import { mutantsOfExports } from "../../test-runner/bundle/load-mutants.ts"
 import type { Bug, Variant } from "../../test-runner/suite/mutants.ts"
 import { bundleEntryText, mutantText } from "./loader.ts"
 import { parseRaftName } from "./raft-name.ts"
+import { fuzzedChapters } from "../requests/chapters.ts"
 
 export interface ChangedRaft {
   readonly id: string
@@ -47,7 +48,7 @@ const safeVariants = ["silent-to-the-past"]
  * The files of the project 11 chapters that the lab runs (see `as-raft.ts`). A bug in any other file of project 11
  * would change nothing in the lab.
  */
-const chapterFiles = ["snapshots.ts", "membership.ts", "reads.ts"]
+const chapterFiles = fuzzedChapters.map(({ name }) => `${name}.ts`)
 
 const voteNotSaved: RaftChange = {
   raft: {

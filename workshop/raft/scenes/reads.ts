@@ -1,12 +1,12 @@
 /** What becomes of a client's read in project 11, and the property that its answer must have. */
-import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { Transition, Violation } from "../../../projects/08-testing/contract.ts"
+import type { Json, RaftNode } from "../../../projects/03-planning/contract.ts"
+import type { Always, Transition } from "../../../projects/08-testing/contract.ts"
 import type { FullEffect, FullNode } from "../../../projects/11-the-rest-of-raft/contract.ts"
 
 /** Reads bypass the log, so the properties of Figure 3 say nothing about them. */
 export const freshReads = {
   name: "Fresh Reads",
-  description: "A read sees every entry that was committed before it arrived",
+  description: "A read sees every command that was committed before it arrived",
 } as const
 
 export type ReadResult =
@@ -22,6 +22,9 @@ export type ReadResult =
 
 export const hasProject11 = (node: RaftNode): node is FullNode => "snapshot" in node
 
+/** A client cannot tell whether a read has missed a no-op entry or a configuration, whose commands are no strings. */
+export const isClientCommand = (command: Json): command is string => typeof command === "string"
+
 /** The numbers of the reads that wait at a server. */
 export const waitingReads = (node: RaftNode): readonly number[] =>
   hasProject11(node) ? node.reading.waiting.map(({ read }) => read) : []
@@ -35,26 +38,44 @@ export function readResults({ after, effects, history }: Transition): readonly R
 
     // The commands come from the history, since the server's log may be compacted.
     const commands = history.applied.slice(0, after.lastApplied).map(({ command }) => command)
-    const command = commands.findLast((applied) => typeof applied === "string") ?? null
+    const command = commands.findLast(isClientCommand) ?? null
     return [{ type: "answered", read: effect.read, upTo: after.lastApplied, command }]
   })
 }
 
 /**
- * Finds a read that was answered without an entry that it had to see.
- * @param committedBefore  returns the highest index that any server had committed before a read arrived
+ * Returns the property that `freshReads` describes. It must see every transition of a run, since it remembers what was
+ * committed when each read arrived. It keeps that with the server's state, so a run may be undone or may branch.
  */
-export function staleRead(transition: Transition, committedBefore: (read: number) => number): Violation | null {
-  for (const result of readResults(transition)) {
-    const needed = committedBefore(result.read)
-    if (result.type === "refused" || result.upTo >= needed) continue
+export function freshReadsProperty(): Always {
+  /** For a server's state: how many entries were committed when each of its waiting reads arrived. */
+  const arrivals = new WeakMap<RaftNode, ReadonlyMap<number, number>>()
 
-    const missed = transition.history.committed.slice(result.upTo, needed).map(({ command }) => command)
-    const at = missed.findLastIndex((command) => typeof command === "string")
-    const command = missed[at]
-    const entry = typeof command === "string" ? `${command} (entry ${result.upTo + at + 1})` : `entry ${needed}`
-    const what = `${entry} was committed before read ${result.read} arrived, but ${transition.after.id} answered without having applied it`
-    return { property: freshReads.name, what }
+  const broken: Always["broken"] = (transition) => {
+    const { before, after, history } = transition
+    const committedBefore = (read: number): number => arrivals.get(before)?.get(read) ?? history.committed.length
+
+    const waiting = waitingReads(after)
+    if (waiting.length > 0) arrivals.set(after, new Map(waiting.map((read) => [read, committedBefore(read)])))
+
+    return describeStaleRead(transition, committedBefore)
+  }
+
+  return { kind: "always", of: "state", name: freshReads.name, broken }
+}
+
+/** Describes a read that was answered without a command that it had to see, or returns `null` if there is none. */
+function describeStaleRead(transition: Transition, committedBefore: (read: number) => number): string | null {
+  for (const result of readResults(transition)) {
+    if (result.type === "refused") continue
+
+    const missed = transition.history.committed.slice(result.upTo, committedBefore(result.read))
+    const commands = missed.map(({ command }) => command)
+    const command = commands.findLast(isClientCommand)
+    if (command === undefined) continue
+
+    const entry = `${command} (entry ${result.upTo + commands.lastIndexOf(command) + 1})`
+    return `${entry} was committed before read ${result.read} arrived, but ${transition.after.id} answered without having applied it`
   }
   return null
 }

@@ -7,7 +7,7 @@ import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { checkStep, type Helpers } from "./check-step.ts"
 import { countSharedActions, refuseTooManyActions } from "./notation.ts"
 import { canArrive, noOutages, outagesAfter, type Outages } from "./outages.ts"
-import { hasProject11, readResults, staleRead } from "./reads.ts"
+import { freshReadsProperty, hasProject11, readResults } from "./reads.ts"
 import { emptyStepRecord, serverOf, type ReplayRequest, type ReplayResponse, type StepRecord } from "./replay.ts"
 import { resolveAction, type SceneAction } from "./scene-action.ts"
 
@@ -42,6 +42,7 @@ export class SceneReplayer {
   readonly #tools: TestingWithInvariants
   readonly #raft: ReplayedRaft
   readonly #checker: RuleChecker | undefined
+  readonly #freshReads = freshReadsProperty()
   /** The call of `step` in the current action, if there is one. Project 8's tools do not report these two values. */
   #call: { readonly event: RaftEvent; readonly because: readonly string[] } | undefined
   #servers = 0
@@ -149,12 +150,14 @@ export class SceneReplayer {
 
   #recordOf(transition: Transition): StepRecord {
     const { inspect, properties, invariants } = this.#tools
+    const staleRead = inspect([this.#freshReads], transition) // it must see even a step that breaks another property
+
     return {
       ...emptyStepRecord,
       after: transition.after,
       because: this.#call?.because ?? [],
       reads: readResults(transition),
-      broken: inspect(properties, transition) ?? staleRead(transition, (read) => this.#committedBefore(read)),
+      broken: inspect(properties, transition) ?? staleRead,
       brokenInvariant: inspect(invariants, transition),
       brokenRule: this.#brokenRuleIn(transition),
     }
@@ -163,17 +166,6 @@ export class SceneReplayer {
   #brokenRuleIn({ before, after, effects }: Transition): BrokenRule | null {
     if (!this.#checker || !this.#call || !followsFigure2(before)) return null
     return checkStep(this.#checker, { before, event: this.#call.event, after, effects }, wholeRaft, this.#raft)
-  }
-
-  /**
-   * The highest index committed before a read arrived.
-   * @param read  its number. Read N is sent by the scene's Nth `read` action, or else by the current action
-   */
-  #committedBefore(read: number): number {
-    const now = this.replayed
-    const actions = this.#actions.slice(0, now + 1)
-    const arrivals = [...actions.keys()].filter((at) => actions[at]?.type === "read")
-    return this.world(arrivals[read - 1] ?? now).history.committed.length
   }
 }
 

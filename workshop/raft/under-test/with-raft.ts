@@ -43,13 +43,14 @@ export async function withRaft<T, Tools extends object>(
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
-    // Two kinds of Raft decide for themselves what survives a crash: one behind `--program`, and the one with a bug in
-    // its disk. Only the reference tools support that.
+    // Three kinds of Raft decide for themselves what survives a crash: one behind `--program`, project 11's, and the one
+    // with a bug in its disk. Only the reference tools support that.
     const hasOwnDisk = chosen.program !== undefined || "restart" in chosen.raft
     if (hasOwnDisk && options.tools === "mine") {
-      throw new UsageError(
-        "--tools mine: this bug is in the disk, which only the reference tools can replace. Omit --tools",
-      )
+      const why = options.project
+        ? "your fuzzer knows nothing of project 11's snapshots and requests"
+        : "this bug is in the disk, which only the reference tools can replace"
+      throw new UsageError(`--tools mine: ${why}. Omit --tools`)
     }
 
     const { source, label } = chooseTools(stage, hasOwnDisk ? "reference" : options.tools, options.on)

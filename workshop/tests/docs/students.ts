@@ -1,5 +1,5 @@
 /** Writes the code of a student's that some of the documents' commands need, into a clone that has the skeletons. */
-import { parseStages, stages } from "../../course/stages.ts"
+import { fullStage, parseStages, stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
@@ -14,7 +14,8 @@ export function writeWithBug(student: Repository, id: string): void {
 
 /**
  * The student has finished the earlier projects, and has followed the next page from its skeleton up to an experiment.
- * @param id  an entry of `tests/verification/experiments.diff`. The project's entries before it are applied too
+ * @param id  an entry of `tests/verification/experiments.diff`. The project's entries before it are applied too,
+ *   but in project 11, whose chapters can be written in any order, only those for the same file
  */
 export function writeUpToExperiment(student: Repository, id: string): void {
   const all = changesInDiff(root, experimentsDiff)
@@ -23,7 +24,12 @@ export function writeUpToExperiment(student: Repository, id: string): void {
 
   for (const { name } of stages.filter(({ n }) => n < experiment.stage.n)) student.solve(name)
 
-  const written = all.slice(0, all.indexOf(experiment) + 1).filter(({ stage }) => stage === experiment.stage)
+  const written = all
+    .slice(0, all.indexOf(experiment) + 1)
+    .filter(
+      ({ stage, firstFile }) =>
+        stage === experiment.stage && (stage !== fullStage || firstFile === experiment.firstFile),
+    )
   for (const [path, edits] of written.flatMap((change) => [...change.edits])) {
     student.write(path, applyEdits(student.read(path), edits, path))
   }

@@ -11,6 +11,7 @@ import { scheduleOf } from "../../../raft/simulation/hunt/schedule.ts"
 import { inLabNotation, isDeterministic, saveSchedule, type SceneLabels } from "../../../raft/scenes/saved-scenes.ts"
 import type { RaftOptions, ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { figure3Descriptions } from "../../../raft/invariants/safety-properties.ts"
+import { freshReads } from "../../../raft/scenes/reads.ts"
 import { printWarning } from "./effort.ts"
 
 type Subject = Pick<ChosenRaft, "program" | "edgeCase"> & { readonly raft: Raft }
@@ -87,6 +88,7 @@ export function printHuntTrace(
 }
 
 const committedEntry = /\[\d+\]/
+const discardedEntryInTable = /\| +·/
 const compactedEntryInTable = /\|.*\((-?\d+|\?)\)/
 
 /** Explains a trace's notation, for a reader who has not written project 8. */
@@ -94,9 +96,11 @@ function describeTrace(property: string, trace: string): string {
   const meaning = figure3Descriptions.get(property)
   return [
     meaning !== undefined && `${property} is one of Raft's five safety properties: ${meaning.toLowerCase()}.`,
+    property === freshReads.name && `${property} means that ${freshReads.description.toLowerCase()}.`,
     "An action is one event of the counterexample; those that were not needed have been left out.",
     "The tables show each log by the terms of its entries.",
     committedEntry.test(trace) && "Brackets mean that the server has committed the entry.",
+    discardedEntryInTable.test(trace) && "A dot stands for an entry that a snapshot has replaced.",
     compactedEntryInTable.test(trace) &&
       "Parentheses mean that a snapshot has replaced the entry; it keeps only the last term.",
     trace.includes("(?)") && "A question mark means that the workshop cannot see which term the server has there.",

@@ -5,7 +5,7 @@
 import { initialNode } from "#03-planning"
 import { step as basicStep } from "#07-leader-election"
 import { stepWith } from "#11-the-rest-of-raft"
-import type { Effect, Json, Message, RaftNode } from "../../../../../projects/03-planning/contract.ts"
+import type { Effect, RaftNode } from "../../../../../projects/03-planning/contract.ts"
 import type { Action, Property, World } from "../../../../../projects/08-testing/contract.ts"
 import type { ExtendedRaft } from "../../../../../projects/08-testing/given/extensions.ts"
 import type { FullEvent, FullNode } from "../../../../../projects/11-the-rest-of-raft/contract.ts"
@@ -13,7 +13,15 @@ import { parseRequest, restart } from "../../../../../projects/11-the-rest-of-ra
 import { firstSaved, startNode } from "../../../../../projects/11-the-rest-of-raft/given/node.ts"
 import { chapters } from "../../../../../projects/11-the-rest-of-raft/given/step.ts"
 import { Random } from "../../../../lib/random.ts"
-import { freshReads, hasProject11, staleRead, waitingReads } from "../../../../raft/scenes/reads.ts"
+import {
+  compactions,
+  randomRequests,
+  reads,
+  requestTo,
+  type RequestKind,
+} from "../../../../raft/requests/random-requests.ts"
+import { wordingWithVoters } from "../../../../raft/requests/wording.ts"
+import { freshReadsProperty, hasProject11 } from "../../../../raft/scenes/reads.ts"
 
 const step = stepWith(chapters)
 
@@ -27,7 +35,7 @@ export const raft: ExtendedRaft = {
     return { ...stepped, effects: stepped.effects as readonly Effect[] }
   },
   moreActions,
-  wording: { proposal: describeRequest, messageDetails: describeMessage },
+  wording: wordingWithVoters,
 }
 
 /**
@@ -62,76 +70,44 @@ function toFullEvent(node: FullNode, event: FullEvent): FullEvent {
   return parseRequest(node, event)
 }
 
-const requestKinds = ["batch", "compact", "members", "read", "transfer"] as const
+/** The share of a schedule's actions that are requests of one of the next three kinds, if it has that kind at all. */
+const share = 0.03
 
-/** The share of a schedule's actions that are requests of any one kind, if the schedule has that kind at all. */
-const requestShare = 0.03
+const batches: RequestKind = {
+  share,
+  make: ({ leader, earlierCount }) => requestTo(leader, `batch a${earlierCount} b${earlierCount}`),
+}
+
+const changes: RequestKind = {
+  share,
+  make: ({ nodes, leader, random }) => {
+    const voters = random.shuffled(nodes).slice(random.below(nodes.length))
+    return requestTo(leader, `members ${voters.map(({ id }) => id).join(" ")}`)
+  },
+}
+
+const transfers: RequestKind = {
+  share,
+  make: ({ nodes, leader, random }) => requestTo(leader, `transfer ${random.pick(nodes).id}`),
+}
+
+/** Each schedule leaves out some kinds of request, because one kind can keep another from showing its bug. */
+const chanceOfEachKind = 0.4
+
+/** Pre-votes usually arrive at once. Otherwise a schedule would have too few elections to go wrong. */
+const chanceOfPromptPreVote = 0.9
 
 /** Returns a function that now and then chooses an action in the fuzzer's place. */
 function moreActions(seed: number): (world: World) => Action | null {
   const random = new Random(-seed) // not the numbers that the fuzzer draws
-  const kinds = requestKinds.filter(() => random.chance(0.4))
-  const keepsStaleLeaders = random.chance(0.4)
-  let count = 0
+  const kinds = [batches, compactions, changes, reads, transfers].filter(() => random.chance(chanceOfEachKind))
+  const nextRequest = randomRequests(kinds, random)
 
-  return ({ nodes, inFlight }) => {
-    // Pre-votes usually arrive at once. Otherwise a schedule would have too few elections to go wrong.
-    const preVote = inFlight.find(({ type }) => type.startsWith("PreVote"))
-    if (preVote && random.chance(0.9)) return { type: "deliver", message: preVote }
-
-    const leaders = nodes.filter(({ role }) => role === "leader")
-
-    // A stale read needs a leader that doesn't find out that it has been replaced.
-    const news = inFlight.find(({ to, term }) => leaders.some(({ id, currentTerm }) => id === to && term > currentTerm))
-    if (news && keepsStaleLeaders) return { type: "drop", message: news }
-
-    if (leaders.length === 0 || !random.chance(requestShare * kinds.length)) return null
-
-    count++
-    const ids = random.shuffled(nodes.map(({ id }) => id))
-    const commands = {
-      batch: `batch a${count} b${count}`,
-      compact: "compact",
-      members: `members ${ids.slice(random.below(ids.length)).join(" ")}`,
-      read: `read ${count}`,
-      transfer: `transfer ${random.pick(ids)}`,
-    }
-
-    const kind = random.pick(kinds)
-    const { id } = random.pick(kind === "compact" ? nodes : leaders)
-    return { type: "propose", server: id, command: commands[kind] }
+  return (world) => {
+    const preVote = world.inFlight.find(({ type }) => type.startsWith("PreVote"))
+    return preVote && random.chance(chanceOfPromptPreVote) ? { type: "deliver", message: preVote } : nextRequest(world)
   }
 }
 
-function describeRequest(server: string, command: Json): string | undefined {
-  const isRequest = typeof command === "string" && requestKinds.some((kind) => command.startsWith(kind))
-  return isRequest ? `${server} gets the request "${command}"` : undefined
-}
-
-/** Lists the fields of a message that basic Raft doesn't have. */
-function describeMessage(message: Message): string | undefined {
-  if (/^(AppendEntries|RequestVote)/.test(message.type)) return undefined
-
-  const fields = Object.entries(message).filter(([name]) => !["type", "from", "to"].includes(name))
-  return fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(", ")
-}
-
-/** For each waiting read, how many entries were committed when it arrived. A later run overwrites an earlier one's. */
-const committedAtArrival = new Map<number, number>()
-
 /** Any properties that `test/fuzz.ts` should check in addition to its own. */
-export const moreProperties: readonly Property[] = [
-  {
-    kind: "always",
-    name: freshReads.name,
-    of: "state",
-    broken: (transition) => {
-      const { before, after, history } = transition
-      const isNew = (read: number): boolean => !waitingReads(before).includes(read)
-      for (const read of waitingReads(after).filter(isNew)) committedAtArrival.set(read, history.committed.length)
-
-      const mustSee = (read: number) => (isNew(read) ? history.committed.length : (committedAtArrival.get(read) ?? 0))
-      return staleRead(transition, mustSee)?.what ?? null
-    },
-  },
-]
+export const moreProperties: readonly Property[] = [freshReadsProperty()]
