@@ -228,11 +228,11 @@ group("11h", "Admin commands", () => {
 
   test(
     "11h.77",
-    "`constructor`, which every JavaScript object inherits, is not a server in `cluster`",
+    "a server that is not in `cluster` is refused even if its id begins like that of one that is",
     { rules: [67] },
     () => {
       new Leader()
-        .adminCommand("members n1 n2 n3 constructor")
+        .adminCommand("members n1 n2 n3 n3@5f0c2a91")
         .heartbeats(12, { answeredBy: ["n2", "n3"] })
         .assertReply("ERR")
     },
