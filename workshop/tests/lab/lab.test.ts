@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
+import { describeViolation } from "../../lab/verdict/wording.ts"
 import { root } from "../../lib/root.ts"
 import { findBug, changedRafts, findChangedRaft } from "../../raft/loader/changed-rafts.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
@@ -140,6 +141,21 @@ test("a read may miss what is committed while it waits", async () => {
     const action = stateAfter(`${elected} ${text}`).action ?? expect.fail()
     expect(formatAction(toSceneAction(action, { inFlight: [] }))).toBe(text)
   }
+})
+
+test("a missing copy is blamed on the right follower, even if the leader has compacted another's last entry", async () => {
+  const full = await loadFullRaft(referenceSource)
+  const step: typeof full.step = (node, event) => {
+    const stepped = full.step(node, event)
+    if (!("lastIncludedTerm" in event)) return stepped
+    return { ...stepped, state: { ...stepped.state, log: { base: { index: 1, term: 1 }, entries: [] } } }
+  }
+
+  const actions = parseActions("t3 V31 v13 h3 A31 a13 p3 k3 A32 a23 S32")
+  const states = play(new SceneReplayer(testing, { ...full, step }), actions)
+  const broken = states.at(-1)?.stepRecord?.broken ?? expect.fail("no property is broken")
+
+  expect(describeViolation(states, { ...broken, at: actions.length })).toBe("n3 wrongly believes that n2 has x=1.")
 })
 
 test("random play on the reference project 11 answers reads, and raises no alarm", async () => {

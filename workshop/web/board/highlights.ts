@@ -203,7 +203,8 @@ const findMissingCopy: HighlightFinder = (states) => {
     for (const follower of nodes.filter((node) => node !== leader && node.currentTerm <= leader.currentTerm)) {
       const index = leader.matchIndex[follower.id] ?? 0
       const entry = entryAt(leader.log, index)
-      if (index <= follower.log.base.index || (entry && hasEntry(follower, { index, entry }))) continue
+      const isCompacted = index <= Math.max(leader.log.base.index, follower.log.base.index)
+      if (isCompacted || (entry && hasEntry(follower, { index, entry }))) continue
 
       const claim = { target: leader.id, index, label: `matchIndex ${follower.id} is ${index}`, isEvidence: true }
       if (!entry) return [{ ...claim, missing: {} }]
