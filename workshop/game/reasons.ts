@@ -3,7 +3,7 @@
  * states a fact about the server's state, so it is true of a flawed Raft too.
  */
 import type { Entry, Index, RaftNode } from "../../projects/03-planning/contract.ts"
-import { hasProject11 } from "../raft/scenes/reads.ts"
+import { hasProject11 } from "../raft/requests/reads.ts"
 import { entryName, refusalReasonOf } from "../raft/scenes/replies.ts"
 import type { AnyMessage } from "../raft/scenes/scene.ts"
 import { majorityOf } from "../raft/scenes/replay.ts"

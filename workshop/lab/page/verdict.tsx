@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { isSame } from "../../lib/is-same.ts"
 import { figure3Descriptions } from "../../raft/invariants/safety-properties.ts"
-import { freshReads, hasProject11 } from "../../raft/scenes/reads.ts"
+import { freshReads, hasProject11 } from "../../raft/requests/reads.ts"
 import { referenceAndStudentNames } from "../../raft/scenes/scene.ts"
 import { taskCount, taskProgress } from "../free-play/tasks.ts"
 import { failureNoteIn, type Question } from "../notes.ts"

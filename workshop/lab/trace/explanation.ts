@@ -2,7 +2,7 @@
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { isSame } from "../../lib/is-same.ts"
 import { isProgramNode } from "../../raft/program/program-node.ts"
-import { hasProject11, waitingReads } from "../../raft/scenes/reads.ts"
+import { hasProject11, waitingReads } from "../../raft/requests/reads.ts"
 import { deliveredMessage, type ClusterState } from "../../raft/scenes/replay.ts"
 import { followsFigure2 } from "../../raft/scenes/replayer.ts"
 import { expectedReply } from "../../raft/scenes/replies.ts"

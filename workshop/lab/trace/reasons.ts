@@ -13,7 +13,7 @@ import type {
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { ruleForMerging } from "../../raft/scenes/check-step.ts"
-import { hasProject11 } from "../../raft/scenes/reads.ts"
+import { hasProject11 } from "../../raft/requests/reads.ts"
 import { entryAt, lastIndex, lastTerm, majorityOf } from "../../raft/scenes/replay.ts"
 import { expectedReply, refusalReasonOf } from "../../raft/scenes/replies.ts"
 import { requestOf } from "../../raft/scenes/scene-action.ts"

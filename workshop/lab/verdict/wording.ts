@@ -1,7 +1,7 @@
 /** Says in one short sentence what a mistake or a violation is. */
 import { formatNumbered } from "../../lib/text/list.ts"
 import type { BrokenRule } from "../../raft/invariants/rule-checker.ts"
-import { freshReads } from "../../raft/scenes/reads.ts"
+import { freshReads } from "../../raft/requests/reads.ts"
 import { serverOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { expectedReply } from "../../raft/scenes/replies.ts"
 import { countedCopies, highlightsAt } from "../../web/board/highlights.ts"

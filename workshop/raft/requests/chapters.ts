@@ -8,7 +8,7 @@ import type { Always, Property, Raft, Sometimes, Transition } from "../../../pro
 import type { ExtendedRaft } from "../../../projects/08-testing/given/extensions.ts"
 import type { Chapter, FullEffect } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { Random } from "../../lib/random.ts"
-import { freshReadsProperty, isClientCommand, readResults, waitingReads } from "../scenes/reads.ts"
+import { freshReadsProperty, isClientCommand, readResults, waitingReads } from "./reads.ts"
 import { compactions, randomRequests, reads, requestTo, type RequestKind } from "./random-requests.ts"
 import { requestWording, wordingWithVoters } from "./wording.ts"
 
@@ -37,7 +37,7 @@ const snapshotsChapter: FuzzedChapter = {
   limit: "every snapshot fits in one chunk",
 }
 
-/** Asks a leader to make all servers voters. A second change could overlap with the first, which is step 3's subject. */
+/** Asks a leader to make all servers voters. A second change might overlap, which is step 3's subject. */
 const oneChange: RequestKind = {
   share: 0.06,
   make: ({ nodes, leader, earlierCount }) =>

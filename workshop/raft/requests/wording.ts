@@ -3,7 +3,7 @@ import type { Json, Message, RaftNode, ServerId } from "../../../projects/03-pla
 import type { Transition } from "../../../projects/08-testing/contract.ts"
 import type { Wording } from "../../../projects/08-testing/given/extensions.ts"
 import type { FullEffect, FullMessage } from "../../../projects/11-the-rest-of-raft/contract.ts"
-import { describeRead, readResults, waitingReads } from "../scenes/reads.ts"
+import { describeRead, readResults, waitingReads } from "./reads.ts"
 
 export const requestWording: Wording = {
   proposal: describeRequest,

@@ -3,7 +3,7 @@ import type * as z from "zod"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
 import { typeMismatchFailure } from "../../test-runner/suite/type-mismatches.ts"
 import type { ResultShapes } from "../invariants/rule-checker.ts"
-import { hasProject11 } from "./reads.ts"
+import { hasProject11 } from "../requests/reads.ts"
 import { InvalidResult } from "./replayer.ts"
 
 /** Makes `step` throw an `InvalidResult`, in the words that a failing test would use. */

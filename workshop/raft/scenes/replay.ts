@@ -6,7 +6,7 @@ import type { Entry, Log, Message, RaftNode } from "../../../projects/03-plannin
 import type { Action, Violation } from "../../../projects/08-testing/contract.ts"
 import type { BrokenRule } from "../invariants/rule-checker.ts"
 import { canArrive, noOutages, outagesAfter, type Outages } from "./outages.ts"
-import type { ReadResult } from "./reads.ts"
+import type { ReadResult } from "../requests/reads.ts"
 import { resolveAction, type SceneAction } from "./scene-action.ts"
 
 /** What one action changed. */

@@ -7,7 +7,7 @@ import { isPossible, isProgramNode } from "../program/program-node.ts"
 import { checkStep, type Helpers } from "./check-step.ts"
 import { countSharedActions, refuseTooManyActions } from "./notation.ts"
 import { canArrive, noOutages, outagesAfter, type Outages } from "./outages.ts"
-import { freshReadsProperty, hasProject11, readResults } from "./reads.ts"
+import { freshReadsProperty, hasProject11, readResults } from "../requests/reads.ts"
 import { emptyStepRecord, serverOf, type ReplayRequest, type ReplayResponse, type StepRecord } from "./replay.ts"
 import { resolveAction, type SceneAction } from "./scene-action.ts"
 

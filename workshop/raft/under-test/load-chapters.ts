@@ -1,4 +1,6 @@
 /** Loads the Raft of `search --project 11`, and finds out which of its chapters the search is about. */
+import type { Property, Raft, RaftUnderTest } from "../../../projects/08-testing/contract.ts"
+import { isAvailable } from "../../course/sealed/kit-commands.ts"
 import { requireReference } from "../../course/sealed/kit-info.ts"
 import { formatProjects, fullStage, stagesOfWholeRaft } from "../../course/stages.ts"
 import type { CodeOwner } from "../../course/whose.ts"
@@ -16,9 +18,15 @@ import { UnfinishedWork } from "../../test-runner/progress/progress.ts"
 import { fallbacksFor, loadFullRaft, loadRaft } from "../loader/loader.ts"
 import { forChapters, fuzzedChapters, type FuzzedChapter } from "../requests/chapters.ts"
 import { withFrozenInput } from "../wrappers/wrap-raft.ts"
-import type { ChosenRaft } from "./choose.ts"
 
-type LoadedChapters = Pick<ChosenRaft, "raft" | "label" | "advice" | "moreProperties" | "usualServers">
+/** `ChosenRaft` explains these fields. */
+interface LoadedChapters {
+  readonly raft: Raft & Pick<RaftUnderTest, "consensus">
+  readonly label: string
+  readonly advice: string
+  readonly moreProperties: readonly Property[]
+  readonly usualServers: number
+}
 
 /** Whether `as-raft.ts` calls an export. Its bundle also has a server and the other chapters, which never run. */
 export function isRunByLab({ project, name }: Fallback): boolean {
@@ -79,6 +87,8 @@ function describeChapters(subject: string, chapters: readonly FuzzedChapter[], o
 
 function describeLimits(chapters: readonly FuzzedChapter[]): string {
   const limits = chapters.map(({ limit }) => limit).join("; ")
-  const commands = formatList(chapters.map(({ tests }) => `npx workshop test ${tests}`))
-  return `That proves little, since this search looks only for safety violations in simple cases: ${limits}. The tests check much more: ${commands}`
+  const warning = `That proves little, since this search looks only for safety violations in simple cases: ${limits}.`
+
+  const commands = chapters.map(({ tests }) => `npx workshop test ${tests}`).filter((command) => isAvailable(command))
+  return commands.length === 0 ? warning : `${warning} The tests check much more: ${formatList(commands)}`
 }

@@ -43,8 +43,8 @@ export async function withRaft<T, Tools extends object>(
 ): Promise<T> {
   const chosen = await chooseRaft(options)
   try {
-    // Three kinds of Raft decide for themselves what survives a crash: one behind `--program`, project 11's, and the one
-    // with a bug in its disk. Only the reference tools support that.
+    // Three kinds of Raft decide for themselves what survives a crash: one behind `--program`, project 11's, and the
+    // one with a bug in its disk. Only the reference tools support that.
     const hasOwnDisk = chosen.program !== undefined || "restart" in chosen.raft
     if (hasOwnDisk && options.tools === "mine") {
       const why = options.project

@@ -3,7 +3,7 @@
  * also follow "In real Raft,". `audit.ts` applies the checks.
  */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import { hasProject11 } from "../../raft/scenes/reads.ts"
+import { hasProject11 } from "../../raft/requests/reads.ts"
 import { electionChecks } from "./election-checks.ts"
 import { isSame } from "./games.ts"
 import {

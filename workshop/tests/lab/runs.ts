@@ -8,7 +8,7 @@ import { nextAction, type SchedulerOptions } from "../../lab/free-play/scheduler
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { loadMutantRaft, loadRuleChecker, loadTesting } from "../../raft/loader/loader.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
-import { hasProject11 } from "../../raft/scenes/reads.ts"
+import { hasProject11 } from "../../raft/requests/reads.ts"
 import { statesFromRecords, type ClusterState } from "../../raft/scenes/replay.ts"
 import { SceneReplayer } from "../../raft/scenes/replayer.ts"
 import { toSceneAction, type SceneAction } from "../../raft/scenes/scene-action.ts"

@@ -2,7 +2,7 @@
  * Turns a violated safety property into highlights on the board, which point at the servers and entries involved.
  */
 import type { Entry, Index, RaftNode, Term } from "../../../projects/03-planning/contract.ts"
-import { freshReads } from "../../raft/scenes/reads.ts"
+import { freshReads } from "../../raft/requests/reads.ts"
 import { entryAt, firstViolation, lastIndex, violationOf, type ClusterState } from "../../raft/scenes/replay.ts"
 import { labelOf, nameIfAmbiguous, shownEntry, type Highlight } from "./row.ts"
 import { isSame } from "../../lib/is-same.ts"

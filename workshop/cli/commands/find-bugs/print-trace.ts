@@ -11,7 +11,7 @@ import { scheduleOf } from "../../../raft/simulation/hunt/schedule.ts"
 import { inLabNotation, isDeterministic, saveSchedule, type SceneLabels } from "../../../raft/scenes/saved-scenes.ts"
 import type { RaftOptions, ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { figure3Descriptions } from "../../../raft/invariants/safety-properties.ts"
-import { freshReads } from "../../../raft/scenes/reads.ts"
+import { freshReads } from "../../../raft/requests/reads.ts"
 import { printWarning } from "./effort.ts"
 
 type Subject = Pick<ChosenRaft, "program" | "edgeCase"> & { readonly raft: Raft }

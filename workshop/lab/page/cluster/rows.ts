@@ -1,7 +1,7 @@
 /** Decides what the lab's board shows at a step: each server's row, the messages, and how large all that is drawn. */
 import type { Message, RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { isProgramNode } from "../../../raft/program/program-node.ts"
-import { waitingReads } from "../../../raft/scenes/reads.ts"
+import { waitingReads } from "../../../raft/requests/reads.ts"
 import { lastIndex, type ClusterState } from "../../../raft/scenes/replay.ts"
 import { isProgramMessage, isYes } from "../../../raft/scenes/scene.ts"
 import { indexStrip } from "../../../web/board/board.tsx"

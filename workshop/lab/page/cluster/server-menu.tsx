@@ -2,7 +2,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks"
 import type { RaftNode } from "../../../../projects/03-planning/contract.ts"
 import { choiceCommand, isPossible, isProgramNode } from "../../../raft/program/program-node.ts"
-import { hasProject11 } from "../../../raft/scenes/reads.ts"
+import { hasProject11 } from "../../../raft/requests/reads.ts"
 import type { ClusterState } from "../../../raft/scenes/replay.ts"
 import type { SceneAction, ServerAction } from "../../../raft/scenes/scene-action.ts"
 import { fieldsOf } from "../../trace/explanation.ts"

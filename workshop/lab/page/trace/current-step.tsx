@@ -4,7 +4,7 @@ import { figure3Descriptions } from "../../../raft/invariants/safety-properties.
 import type { BrokenRule } from "../../../raft/invariants/rule-checker.ts"
 import { isProgramNode } from "../../../raft/program/program-node.ts"
 import { projectFileName } from "../../../raft/scenes/project-file.ts"
-import { freshReads } from "../../../raft/scenes/reads.ts"
+import { freshReads } from "../../../raft/requests/reads.ts"
 import { deliveredMessage } from "../../../raft/scenes/replay.ts"
 import { followsFigure2 } from "../../../raft/scenes/replayer.ts"
 import { toMessageAction } from "../../../raft/scenes/scene-action.ts"

@@ -21,7 +21,7 @@ import {
   type RequestKind,
 } from "../../../../raft/requests/random-requests.ts"
 import { wordingWithVoters } from "../../../../raft/requests/wording.ts"
-import { freshReadsProperty, hasProject11 } from "../../../../raft/scenes/reads.ts"
+import { freshReadsProperty, hasProject11 } from "../../../../raft/requests/reads.ts"
 
 const step = stepWith(chapters)
 
