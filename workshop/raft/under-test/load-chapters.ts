@@ -25,8 +25,11 @@ interface LoadedChapters {
   readonly label: string
   readonly advice: string
   readonly moreProperties: readonly Property[]
-  readonly usualServers: number
+  readonly defaults: { readonly servers: number; readonly schedules: number }
 }
+
+/** The mistakes of the chapters' experiments show within a few hundred schedules. */
+const schedulesPerChapter = 2_000
 
 /** Whether `as-raft.ts` calls an export. Its bundle also has a server and the other chapters, which never run. */
 export function isRunByLab({ project, name }: Fallback): boolean {
@@ -57,7 +60,10 @@ export async function loadChapters(subject: string, on: CodeOwner | undefined): 
     label: describeChapters(subject, chapters, on) + describeUnwritten(below),
     advice: describeLimits(chapters),
     moreProperties,
-    usualServers: Math.max(...chapters.map(({ servers }) => servers)),
+    defaults: {
+      servers: Math.max(...chapters.map(({ servers }) => servers)),
+      schedules: schedulesPerChapter * chapters.length,
+    },
   }
 }
 

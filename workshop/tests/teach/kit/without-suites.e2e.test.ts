@@ -111,6 +111,13 @@ test.each([sealed, bare])("no command that a kit without %s advises refuses to r
   expect(help).not.toMatch(/^ +(test|blame|hunt|play|exam) /m)
 })
 
+test("without solutions, search --project 11 says what the kit lacks", async () => {
+  const student = await newStudent(bare)
+  student.fillStub("projects/11-the-rest-of-raft/reads.ts", "reads: read", "undefined")
+
+  await student.expectUsageError("search --project 11", "not in this kit: the reference solution to project 11")
+})
+
 describe("with sealed solutions", () => {
   // Such a kit has no ready-made bundles of `solutions/tools/`, and must build them from its solutions.
   test("the fuzzer and the hunts load", async () => {
