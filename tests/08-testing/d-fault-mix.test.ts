@@ -159,7 +159,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
 
       remark(
         `Your search needed ${count(searched.schedules, "schedule")} to find Figure 8. ` +
-          "That varies with the seed: ours needs about 400 on average, and step 7 is about needing fewer.",
+          "That varies with the seed: ours needs about 400 on average, and one that is aimed as in step 7 needs fewer.",
       )
     },
   )
