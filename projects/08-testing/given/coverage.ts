@@ -17,6 +17,8 @@ export function trackCoverage(properties: readonly Property[]): Coverage {
     name: "coverage",
     of: "step",
     broken: (transition) => {
+      if (awaited.size === 0) return null
+
       for (const property of awaited) {
         if (property.happens(transition)) awaited.delete(property)
       }
