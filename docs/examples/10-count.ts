@@ -2,9 +2,14 @@
 import { setTimeout as wait } from "node:timers/promises"
 import { connectCluster } from "#10-the-system"
 
+const [mode] = process.argv.slice(2)
+if (mode !== undefined && mode !== "without-session") {
+  console.error(`Give no argument, or without-session, and not "${mode}".`)
+  process.exit(2)
+}
+
 const addresses = [8001, 8002, 8003].map((port) => ({ host: "127.0.0.1", port }))
-const once = process.argv[2] !== "without-session"
-const client = connectCluster({ addresses, once, timeoutMs: 60_000 })
+const client = connectCluster({ addresses, once: mode === undefined, timeoutMs: 60_000 })
 
 try {
   await client.command("SET", "count", "0")

@@ -107,8 +107,6 @@ const allowedCopies = [
   { name: "configuration.ts", source: "tests/11-the-rest-of-raft/support/configurations.ts", size: 1 },
 
   // Small helpers and types.
-  { name: "broken.ts", source: "solutions/08-testing/world.ts", size: 1 },
-  { name: "position.ts", source: "solutions/08-testing/world.ts", size: 1 },
   { name: "random.ts", source: "solutions/09-simulation/optional/random.ts", size: 1 },
 ]
 
