@@ -1,10 +1,19 @@
-/** Decides how an export can test its Raft, beyond the failover tests that every export has. */
+/** Decides which tests an export gets. */
 import { kit } from "../../course/sealed/kit-info.ts"
-import { simulationStage, testingStage, type Stage } from "../../course/stages.ts"
+import { fullStage, simulationStage, testingStage, type Stage } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { StudentFiles } from "../../test-runner/compile/student-files.ts"
 
-/** The README's template has a section for each. */
+/**
+ * The files in the template that test the code around Raft. An export of project 11 tests project 10's replica and
+ * journal too, since those are the ones that most students have written.
+ */
+export function testsOfServers(stage: Stage): readonly string[] {
+  const tests = ["test/failover.test.ts", "test/retries.test.ts", "test/power-failure/journal.test.ts"]
+  return stage === fullStage ? [...tests, "test/power-failure/storage.test.ts"] : tests
+}
+
+/** The tests of Raft itself, which not every export can have. The README's template has a section for each. */
 export type Check = "fuzzer" | "own fuzzer" | "simulator"
 
 /** The file in the template that runs each check. */

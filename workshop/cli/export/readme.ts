@@ -11,6 +11,7 @@ import { sectionsFor } from "../../lib/text/template.ts"
 import type { Fallback } from "../../test-runner/compile/fallbacks.ts"
 import type { Check } from "./checks.ts"
 import { isScript, type LinkedFile } from "./linker.ts"
+import type { RunningCode } from "./running-code.ts"
 import { templateFolder, toolsFolder, type Author } from "./sources.ts"
 
 export interface Description {
@@ -21,24 +22,26 @@ export interface Description {
   readonly checks: readonly Check[]
   /** The functions that the student has begun, and in whose place the reference solution runs. */
   readonly begun: readonly Pick<Fallback, "name" | "file" | "project">[]
+  readonly running: RunningCode
 }
 
 /** What each project's folder is for, in words for somebody who does not know the course. */
 const purposes: Readonly<Record<Stage["n"], string>> = {
   1: "the store's commands, and the Redis protocol",
-  2: "an exercise in event-driven design, which the servers don't use",
+  2: "an exercise in event-driven design",
   3: "a server's state, its messages, and the network",
   4: "Raft's log",
   5: "log replication",
   6: "committing and applying entries",
   7: "leader election",
-  8: "safety invariants and a fuzzer, which the servers don't use",
-  9: "a deterministic simulator, which the servers don't use",
+  8: "safety invariants and a fuzzer",
+  9: "a deterministic simulator",
   10: "the server, its storage, sessions and the client",
   11: "the extensions that a Raft needs in production",
 }
 
-export function formatReadme(files: readonly LinkedFile[], { name, stage, checks, begun }: Description): string {
+export function formatReadme(files: readonly LinkedFile[], description: Description): string {
+  const { name, stage, checks, begun, running } = description
   const tests = files.filter(({ author, path }) => author === "student" && isStudentTest(path) && isScript(path))
 
   const facts = [`project ${stage.n}`, ...checks]
@@ -48,10 +51,11 @@ export function formatReadme(files: readonly LinkedFile[], { name, stage, checks
   if (begun.length > 0) facts.push("begun")
   if (files.some(({ author }) => author === "reference")) facts.push("reference")
   if (stages.slice(stage.n).some((later) => filesOf(later, files).length > 0)) facts.push("unused chapters")
+  if (filesBelow(capstone.folder, files).length > 0) facts.push("capstone")
 
   const values: Readonly<Record<string, string>> = {
     name,
-    folders: formatFolders(files),
+    folders: formatFolders(files, running),
     tests: formatList(tests.map((file) => formatLink(file, "projects"))),
     begun: formatList(begun.map((each) => `\`${each.name}\``)),
     myLines: countLines(files, "student"),
@@ -60,7 +64,19 @@ export function formatReadme(files: readonly LinkedFile[], { name, stage, checks
   }
 
   const template = sectionsFor(facts, readText(join(root, templateFolder, "README.md.in")))
-  return template.replace(/\{\{(\w+)\}\}/g, (placeholder, key: string) => values[key] ?? placeholder)
+  return template
+    .replace(/\{\{(\d+ \w+): ([^}]+)\}\}/g, (_, key: string, noun: string) =>
+      formatPart(noun, running.definitions.get(key)),
+    )
+    .replace(/\{\{(\w+)\}\}/g, (placeholder, key: string) => values[key] ?? placeholder)
+}
+
+/** In the template, `{{10 openJournal: journal}}` becomes "my journal" or "the course's journal", with a link. */
+function formatPart(noun: string, file: LinkedFile | undefined): string {
+  if (!file) return `the ${noun}`
+
+  const whose = file.author === "student" ? "my" : "the course's"
+  return `[${whose} ${noun}](${encodeURI(file.exportedPath)})`
 }
 
 const filesBelow = (path: string, files: readonly LinkedFile[]): readonly LinkedFile[] =>
@@ -70,14 +86,14 @@ const filesOf = (stage: Stage, files: readonly LinkedFile[]): readonly LinkedFil
   filesBelow(folder("projects", stage), files)
 
 /** The rows of the table that lists each folder's files by author. */
-function formatFolders(files: readonly LinkedFile[]): string {
+function formatFolders(files: readonly LinkedFile[], running: RunningCode): string {
   const rows = stages.map((stage) => ({
     path: folder("projects", stage),
     purpose: purposes[stage.n] ?? stage.title,
     inFolder: filesOf(stage, files),
   }))
   const addRow = (path: string, purpose: string) => rows.push({ path, purpose, inFolder: filesBelow(path, files) })
-  addRow(capstone.folder, "a second Raft, of my own design, which the servers don't use")
+  addRow(capstone.folder, "a second Raft, of my own design")
   addRow(toolsFolder, `the course's fuzzer, in \`${toolsFolder}\``)
 
   const elsewhere = files.filter((file) => !rows.some(({ inFolder }) => inFolder.includes(file)))
@@ -85,16 +101,18 @@ function formatFolders(files: readonly LinkedFile[]): string {
 
   const lines = rows.flatMap(({ path, purpose, inFolder }) => {
     const by = (author: Author) => inFolder.filter((file) => file.author === author)
-    const mine = by("student").map((file) => formatLink(file, path))
+    const mine = by("student")
     const borrowed = by("reference").map(({ exportedPath }) => posix.relative(path, exportedPath))
 
     if (mine.length === 0 && borrowed.length === 0) return []
 
-    const cells = [
-      `**${posix.basename(path)}**: ${purpose}`,
-      mine.toSorted().join(", "),
-      borrowed.toSorted().join(", "),
+    const isRunning = ({ exportedPath }: LinkedFile): boolean => running.paths.has(exportedPath)
+    const columns = [
+      mine.filter(isRunning).map((file) => formatLink(file, path)),
+      mine.filter((file) => !isRunning(file)).map((file) => formatLink(file, path)),
+      borrowed,
     ]
+    const cells = [`**${posix.basename(path)}**: ${purpose}`, ...columns.map((names) => names.toSorted().join(", "))]
     return `| ${cells.join(" | ")} |`
   })
   return lines.join("\n")

@@ -30,9 +30,11 @@ export interface FileLinks {
   readonly wanted: ReadonlySet<string>
   /** The reference solution's versions of this file's unfinished exports. */
   readonly replacements: ReadonlyMap<string, ExportLocation>
+  /** Whether even the code that nothing uses stays, as it does in a student's file. */
+  readonly isKeptWhole: boolean
   readonly useImport: (specifier: string, name: string) => Promise<LinkedName>
   readonly useReplacement: (replacement: ExportLocation) => LinkedName
-  readonly leadsToStudent: (specifier: string, name: string) => Promise<boolean>
+  readonly leadsToWholeFile: (specifier: string, name: string) => Promise<boolean>
 }
 
 /** What stays of a file. */
@@ -61,7 +63,7 @@ export async function rewriteFile(file: Source, parsed: ParsedFile, links: FileL
 }
 
 function select(file: Source, statements: readonly Statement[], links: FileLinks): Selection {
-  if (file.author !== "student") return selectWanted(statements, links)
+  if (!links.isKeptWhole) return selectWanted(statements, links)
   return links.replacements.size === 0 ? selectEverything(statements) : selectWork(file, statements, links)
 }
 
@@ -192,7 +194,7 @@ async function keepsName(
   if (selection.keepsExport(alias)) return true
 
   // A project's `index.ts` goes on offering all of the student's work, since that is in the export anyway.
-  return specifier !== undefined && (await links.leadsToStudent(specifier, name))
+  return specifier !== undefined && (await links.leadsToWholeFile(specifier, name))
 }
 
 async function rewriteWholeModule(

@@ -3,6 +3,7 @@
  * only the events of basic Raft, so other requests travel as proposals, such as `compact`, `read 1` or `transfer n2`.
  */
 import { initialNode } from "#03-planning"
+import { lastIndex } from "#04-the-log"
 import { step as basicStep } from "#07-leader-election"
 import { stepWith } from "#11-the-rest-of-raft"
 import type { Effect, RaftNode } from "../../../../../projects/03-planning/contract.ts"
@@ -70,6 +71,23 @@ function toFullEvent(node: FullNode, event: FullEvent): FullEvent {
   return parseRequest(node, event)
 }
 
+/**
+ * Has a leader compact its log at a moment when it will send the snapshot to a follower that already has later entries.
+ * That follower must keep them (Figure 13, step 6), and compactions at random moments rarely bring this about.
+ */
+const lateSnapshots: RequestKind = {
+  share: 1,
+  make: ({ nodes, leader }) => {
+    const { lastApplied, nextIndex, log } = leader
+    const isAhead = (follower: RaftNode): boolean => {
+      const seemsBehind = (nextIndex[follower.id] ?? Infinity) <= lastApplied
+      return seemsBehind && follower.commitIndex < lastApplied && lastIndex(follower.log) > lastApplied
+    }
+
+    return lastApplied > log.base.index && nodes.some(isAhead) ? requestTo(leader, "compact") : null
+  },
+}
+
 /** The share of a schedule's actions that are requests of one of the next three kinds, if it has that kind at all. */
 const share = 0.03
 
@@ -101,7 +119,7 @@ const chanceOfPromptPreVote = 0.9
 function moreActions(seed: number): (world: World) => Action | null {
   const random = new Random(-seed) // not the numbers that the fuzzer draws
   const kinds = [batches, compactions, changes, reads, transfers].filter(() => random.chance(chanceOfEachKind))
-  const nextRequest = randomRequests(kinds, random)
+  const nextRequest = randomRequests([...kinds, lateSnapshots], random)
 
   return (world) => {
     const preVote = world.inFlight.find(({ type }) => type.startsWith("PreVote"))

@@ -5,6 +5,8 @@ import { readSkeletons } from "../../../../course/skeletons.ts"
 import { writeFiles } from "../../../../lib/files.ts"
 import { freePort } from "../../../../lib/ports.ts"
 import { root } from "../../../../lib/root.ts"
+import { applyEdits } from "../../../../test-runner/suite/mutants.ts"
+import { writeUpToExperiment } from "../../../docs/students.ts"
 import { LightClone, Terminal, runToEnd } from "../../../helpers/clone.ts"
 import { Exported } from "../../../helpers/exported.ts"
 import { studentProjectFiles } from "../../../helpers/student-work.ts"
@@ -43,13 +45,16 @@ test("a student's whole work is exported as they wrote it, has correct types, an
   expect(exported.read("LICENSE")).toContain(clone.read("LICENSE"))
 
   const readme = exported.read("README.md")
-  expect(readme).toMatch(/\| \[kv\.ts\][^|]* \| [^|]*optional\/resp\.ts/)
+  expect(readme).toMatch(/\| \[kv\.ts\][^|]* \| [^|]*\[server\.ts\][^|]* \| [^|]*optional\/resp\.ts/)
+  expect(readme).toContain("[my journal](projects/10-the-system/journal.ts)")
+  expect(readme).toContain("[my replica](projects/10-the-system/replica.ts)")
+  expect(readme).not.toMatch(/\{\{|\[the course's (log|engine)/)
   const linkedFiles = readme.match(/(?<=\]\()[\w/.-]+\.\w+(?=\))/g) ?? expect.fail()
   expect(exported.files()).toEqual(expect.arrayContaining(linkedFiles))
 
   exported.install()
   await exported.expectSuccess("npm run typecheck")
-  expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +3 passed \(3\)/)
+  expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +5 passed \(5\)/)
   await exported.expectSuccess("npm run simulate -- --seed 1 --runs 1")
 })
 
@@ -74,13 +79,50 @@ test("an export's tests find a commit without a majority, even if the student's 
   expect(await exported.expectFailure("npm run fuzz -- --seed 1 --runs 1000")).toContain("a leader is elected")
 })
 
-test("with project 11's servers, the tests find a bug in a chapter", async () => {
-  clone.plant("read-no-quorum")
+async function expectChapterBugFound(evidence: string): Promise<void> {
   const exported = new Exported()
   await clone.expectSuccess(`export ${exported.path} --project 11`, "npm")
   exported.install()
 
-  expect(await exported.expectFailure("npm test")).toContain("Fresh Reads")
+  expect(await exported.expectFailure("npm test")).toContain(evidence)
+}
+
+test("with project 11's servers, the tests find a stale read", async () => {
+  clone.plant("read-no-quorum")
+
+  await expectChapterBugFound("Fresh Reads")
+})
+
+test("with project 11's servers, the tests find a snapshot that discards a follower's later entries", async () => {
+  writeUpToExperiment(clone, "11/keep-the-log")
+  clone.edit("projects/11-the-rest-of-raft/snapshots.ts", "=== lastIncludedTerm ?", "=== -1 ?")
+
+  await expectChapterBugFound("installs the snapshot")
+})
+
+test("an export's tests find lost writes, lost votes and commands that count twice in a student's project 10", async () => {
+  writeFiles(clone.path, work)
+  const exported = new Exported()
+  await clone.expectSuccess(`export ${exported.path} --project 11`, "npm")
+  exported.install()
+
+  // Project 11's servers have another journal, so the README must not lead a reader to this one.
+  const readme = exported.read("README.md")
+  expect(readme).toMatch(/\[machine\.ts\][^|]* \| \[journal\.ts\][^|]*\[replica\.ts\]/)
+  expect(readme).toContain("[my storage](projects/11-the-rest-of-raft/storage.ts)")
+  expect(readme).toContain("[the course's replica](projects/11-the-rest-of-raft/replica.ts)")
+
+  const edit = (path: string, find: string, replace: string) =>
+    writeFiles(exported.path, [[path, applyEdits(exported.read(path), [{ find, replace }], path)]])
+  edit("projects/10-the-system/journal.ts", "\n      folder.fsync(name)", "")
+  edit("projects/10-the-system/machine.ts", "sequence === session.sequence", "false")
+
+  const report = await exported.expectFailure("vitest run power-failure/journal retries --reporter verbose")
+  expect(report).toMatch(/× .* handleAll > 'three servers' > no term and no vote is forgotten/)
+  expect(report).toMatch(/× .* handleAll > 'three servers' > any majority still has every acknowledged write/)
+  expect(report).toMatch(/× .* a retry counts once and gets its first reply/)
+
+  await exported.expectSuccess("vitest run power-failure/storage")
 })
 
 /** Begins an optional function of project 10 in an unusual style, and writes notes into two other files. */
