@@ -1,13 +1,16 @@
-/** Tests what the commands do with a student's files for the capstone. */
+/** Tests what the commands do with a student's files for the capstone, and that our answer runs. */
+import { spawn } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { capstone } from "../../course/capstone.ts"
 import { parseStage } from "../../course/stages.ts"
+import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/root.ts"
 import { readSubmission } from "../../teach/grade/collect/read-submission.ts"
-import { Clone } from "../helpers/clone.ts"
+import { childEnvironment, Clone, Terminal } from "../helpers/clone.ts"
 import { Exported } from "../helpers/exported.ts"
+import { commit } from "../helpers/own-servers.ts"
 
 const clone = new Clone()
 
@@ -41,8 +44,34 @@ test("reset and export keep the files, and grade does not read them", async () =
   const exported = new Exported()
   await clone.expectSuccess(`export ${exported.path}`, "Exported")
   for (const [name, text] of Object.entries(answer)) expect(exported.read(`${capstone.folder}/${name}`)).toBe(text)
+  expect(exported.read("README.md")).toMatch(/No provided test runs .*projects\/my-raft/)
 
   const graded = [...readSubmission({ folder: clone.path }, [parseStage("4")]).files.keys()]
   expect(graded).toContain("projects/04-the-log/index.ts")
   expect(graded.filter((path) => path.startsWith(capstone.folder))).toEqual([])
+})
+
+test("the answer's three processes outlive their leader, which catches up, and then all survive a restart", async () => {
+  const ids = ["n1", "n2", "n3"]
+  const port = String(await freePort())
+  const start = (id: string): Terminal => {
+    const args = ["--import", "tsx", `${capstone.solution}/serve.ts`, id, port]
+    return new Terminal(spawn(process.execPath, args, { cwd: clone.path, env: childEnvironment() }))
+  }
+
+  await start("n4").waitFor(/usage/)
+  const servers = new Map(ids.map((id) => [id, start(id)]))
+  await commit([...servers.values()], "one")
+
+  // Leaders can change at any moment on a busy machine, so this takes any server that has been the leader.
+  const [leaderId, leader] = [...servers].find(([, { history }]) => history.includes("leader in term")) ?? expect.fail()
+  await leader.end()
+  servers.delete(leaderId)
+  await commit([...servers.values()], "two")
+
+  const returned = start(leaderId)
+  await returned.waitFor(/applied "one"[^]*applied "two"/)
+
+  await Promise.all([...servers.values(), returned].map((server) => server.end()))
+  for (const restarted of ids.map(start)) await restarted.waitFor(/applied "one"[^]*applied "two"/)
 })

@@ -34,6 +34,21 @@ export function printMilestone(
     const command = `npx workshop ${next.command}${formatProgramChoice({ ...choice, milestone: next.n })}`
     print(`Next: ${next.title.toLowerCase()}, and test it with ${cyan(command)}`)
   } else {
-    print(`That was the last one. ${wrap(`Go on with "How much does that prove?" in ${capstone.page}`, 0)}`)
+    print(formatLastMilestone({ ...choice, milestone: n }))
   }
+}
+
+function formatLastMilestone(choice: ProgramChoice): string {
+  const evidence =
+    "It has elected leaders and committed commands through crashes, network partitions and a nemesis's attacks, " +
+    "and no run has violated a safety property."
+
+  return [
+    bold("You have built a Raft of your own design."),
+    wrap(evidence, 0),
+    "",
+    `Watch it, and try to break it: ${cyan(`npx workshop lab${formatProgramChoice(choice)}`)}`,
+    "Next: start it as three processes, and kill the leader.",
+    `      Follow "Run it for real" in ${cyan(capstone.page)}`,
+  ].join("\n")
 }

@@ -1,0 +1,90 @@
+/**
+ * Runs `raft.ts` as a real process, with a UDP socket, two timers and a file. Start n1, n2 and n3 in three terminals:
+ *
+ *     npx tsx solutions/my-raft/serve.ts n1
+ */
+import { createSocket } from "node:dgram"
+import { once } from "node:events"
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs"
+import { createInterface } from "node:readline"
+import { Raft, type Host, type Message, type PersistentState, type ServerId } from "./raft.ts"
+
+const servers = ["n1", "n2", "n3"]
+const heartbeatMs = 500
+const minElectionMs = 1_500
+
+// A message must fit in one datagram, which macOS limits to 9,216 bytes.
+const maxEntries = 10
+const maxCommandLength = 100
+
+const [id = "", firstPort = "7201"] = process.argv.slice(2)
+if (!servers.includes(id) || !/^[1-9]\d{3,4}$/.test(firstPort)) {
+  console.error("usage: npx tsx solutions/my-raft/serve.ts <n1, n2 or n3> [the port of n1, by default 7201]")
+  process.exit(2)
+}
+
+const portOf = (server: ServerId): number => Number(firstPort) + servers.indexOf(server)
+
+// The port comes first, so that a second start with the same id stops before it touches a running server's file.
+const socket = createSocket("udp4").bind(portOf(id), "127.0.0.1")
+await once(socket, "listening")
+
+const folder = ".workshop/our-raft"
+const file = `${folder}/${id}.json`
+mkdirSync(folder, { recursive: true })
+
+/** A datagram says only which port it came from, so the sender adds its id. */
+interface Datagram {
+  readonly from: ServerId
+  readonly message: Message
+}
+
+let electionTimer: NodeJS.Timeout | undefined
+
+// `Raft` saves its whole state before it sends anything that depends on it, so the host can obey each call at once.
+const host: Host = {
+  send(to, message) {
+    const datagram: Datagram = { from: id, message }
+    socket.send(JSON.stringify(datagram), portOf(to), "127.0.0.1")
+  },
+  save(state) {
+    // A kill during the write spoils only the second file. To survive a power failure, this would need two fsyncs.
+    writeFileSync(`${file}.new`, JSON.stringify(state))
+    renameSync(`${file}.new`, file)
+  },
+  apply(command) {
+    console.log(`applied ${JSON.stringify(command)}`)
+  },
+  resetElectionTimer() {
+    clearInterval(electionTimer)
+    electionTimer = setInterval(() => handle(() => raft.onElectionTimeout()), minElectionMs * (1 + Math.random()))
+  },
+}
+
+// The file and the datagrams hold only what these servers have written, so they have the Raft's own types.
+const saved = existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as PersistentState) : undefined
+const raft = new Raft({ id, servers, maxEntries, saved }, host)
+
+const describeRole = (): string => `${raft.status.role} in term ${String(raft.status.currentTerm)}`
+
+/** Passes an event to the Raft, and says so if that changes its role or its term. */
+function handle(event: () => void): void {
+  const before = describeRole()
+  event()
+  if (describeRole() !== before) console.log(describeRole())
+}
+
+console.log(`# ${id} saves in ${file}. Type a command, or kill it with Ctrl-C.`)
+host.resetElectionTimer()
+setInterval(() => raft.onHeartbeatTimeout(), heartbeatMs)
+
+socket.on("message", (bytes) => {
+  const { from, message } = JSON.parse(bytes.toString()) as Datagram
+  handle(() => raft.receive(from, message))
+})
+
+createInterface({ input: process.stdin }).on("line", (command) => {
+  if (command.length > maxCommandLength)
+    console.log(`refused: a command may have ${String(maxCommandLength)} characters`)
+  else if (!raft.propose(command)) console.log("refused: this server is not the leader")
+})
