@@ -109,7 +109,11 @@ export const course: Section = {
     ...stages.slice(0, electionStage.n).map(project),
     page("Optional: the capstone", capstone.page, review(capstone.review)),
     ...stages.slice(electionStage.n).map(project),
-    page("After the course", "docs/learn/after.md"),
+    page(
+      "After the course",
+      "docs/learn/after.md",
+      page("Testing a system of your own", "docs/learn/your-own-system.md"),
+    ),
   ],
 }
 

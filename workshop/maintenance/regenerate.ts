@@ -45,7 +45,10 @@ function planSteps(): readonly Step[] {
   return [
     { title: "the record of the skeletons", command: recordSkeletons },
     { title: "the pictures", command: update(["maintenance/pictures"]) },
-    { title: "the output that the documents show", command: update(["docs/examples", "docs/lock-service"]) },
+    {
+      title: "the output that the documents show",
+      command: update(["docs/examples", "docs/lock-service", "docs/your-own-system"]),
+    },
     { title: "the record again, since the specs show output too", command: recordSkeletons },
     { title: "the snapshots of the screens", command: update(testsWithSnapshots()) },
     ...stages.filter(hasOtherBugsThanRecorded).map(recordBugs),
