@@ -84,7 +84,11 @@ socket.on("message", (bytes) => {
 })
 
 createInterface({ input: process.stdin }).on("line", (command) => {
-  if (command.length > maxCommandLength)
+  if (command.length > maxCommandLength) {
     console.log(`refused: a command may have ${String(maxCommandLength)} characters`)
-  else if (!raft.propose(command)) console.log("refused: this server is not the leader")
+    return
+  }
+
+  const isAccepted = raft.propose(command)
+  if (!isAccepted) console.log("refused: this server is not the leader")
 })

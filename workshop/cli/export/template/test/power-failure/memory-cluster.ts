@@ -67,7 +67,7 @@ export class MemoryCluster<R extends AnyReplica, T extends AnyTimeout, M extends
     leader.request({ type: "plain", command: { name, args } }, (reply) => replies.push(reply))
     await this.#deliverAll()
 
-    for (let i = 0; i < maxTimeouts && replies.length === 0 && leader.hasPower; i++) {
+    for (let i = 0; i < this.#timeoutsToTry && replies.length === 0 && leader.hasPower; i++) {
       leader.put(this.#code.timers.heartbeat)
       await this.#deliverAll()
     }
@@ -116,10 +116,16 @@ export class MemoryCluster<R extends AnyReplica, T extends AnyTimeout, M extends
     return server
   }
 
+  /** A minority gets nowhere, however long it tries. */
+  get #timeoutsToTry(): number {
+    const isMajority = this.#connected.length > this.#options.servers.length / 2
+    return isMajority ? maxTimeouts : 0
+  }
+
   async #elect(): Promise<MemoryServer<R, T, M> | undefined> {
     await this.#deliverAll()
 
-    const candidates = Array.from({ length: maxTimeouts }, () => this.#connected).flat()
+    const candidates = Array.from({ length: this.#timeoutsToTry }, () => this.#connected).flat()
     for (const candidate of candidates) {
       if (this.#leader()) break
       await this.timeOut(candidate)

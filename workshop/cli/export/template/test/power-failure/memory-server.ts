@@ -70,6 +70,9 @@ const noTimers = { start: () => undefined, stop: () => undefined, restart: () =>
 /** Longer than any run, so that no request's deadline passes. */
 const timeoutMs = 3_600_000
 
+/** How long an engine may leave an input in its queue, on the fake clock. */
+const maxWaitMs = 100_000
+
 /**
  * One life of a server. Its code can't be stopped in the middle of a function, so it runs on after the power has
  * failed, but nothing that it does then has any effect.
@@ -139,7 +142,8 @@ export class MemoryServer<R extends AnyReplica, T extends AnyTimeout, M extends 
    * @throws whatever the server's code has thrown
    */
   async idle(): Promise<void> {
-    while (this.#unhandledInputs > 0 && !this.#broken) {
+    for (let waitedMs = 0; this.#unhandledInputs > 0 && !this.#broken; waitedMs++) {
+      if (waitedMs > maxWaitMs) throw new Error(`${this.#surroundings.id}'s engine never passes an input to handleAll`)
       vi.advanceTimersByTime(1)
       await new Promise(setImmediate)
     }

@@ -28,12 +28,11 @@ const threeServers: Scenario = {
 
     // n1 appends entries that nobody else gets, and n2 takes over.
     cluster.connect("n1")
-    await write("lost")
-    await write("also lost")
+    for (const key of ["w", "x", "y", "z"]) await write(key)
     cluster.connect("n2", "n3")
     await write("b")
 
-    // n1 comes back, and those entries are overwritten.
+    // n1 comes back, and those entries are replaced by fewer.
     cluster.connect("n2", "n1")
     await write("c")
 

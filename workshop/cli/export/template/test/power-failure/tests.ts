@@ -95,7 +95,7 @@ async function runWithFailureAfter(failingAction: number, scenario: Scenario, st
     for (const id of scenario.servers) cluster.restart(id)
     return { when, actions, acknowledged, restarts: cluster.restarts, disks: cluster.powerOff() }
   } catch (cause) {
-    throw new Error(`${when} A server throws an error.`, { cause })
+    throw new Error(`${when} The scenario ends with an error.`, { cause })
   }
 }
 
