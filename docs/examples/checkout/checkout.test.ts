@@ -8,7 +8,7 @@ vi.useFakeTimers()
 const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms))
 
 /** Makes the world for one run. Its clock, its random numbers and its network depend on nothing but the seed. */
-function createWorld(seed: number) {
+function createWorld(seed: number, slowestMs: number) {
   vi.clearAllTimers()
   vi.setSystemTime(0)
 
@@ -25,7 +25,7 @@ function createWorld(seed: number) {
       log(`${message} is lost`)
       await new Promise(() => undefined)
     }
-    const longest = random() < 0.05 ? 3_000 : 50
+    const longest = random() < 0.05 ? slowestMs : 50
     await sleep(Math.ceil(random() * longest))
   }
 
@@ -47,7 +47,7 @@ function createWorld(seed: number) {
 }
 
 async function simulate(seed: number) {
-  const { random, trace, log, call } = createWorld(seed)
+  const { random, trace, log, call } = createWorld(seed, 3_000) // slower than the checkout's timeout
 
   // The database and the bank are just these variables.
   const paid = new Set<string>()
@@ -91,12 +91,13 @@ test("an order is charged at most once, and exactly once if it is confirmed", as
   }
 }, 60_000)
 
-test("most orders are confirmed", async () => {
-  let confirmed = 0
-  for (let seed = 1; seed <= 100; seed++) {
-    if ((await simulate(seed)).isConfirmed) confirmed++
-  }
-  expect(confirmed).toBeGreaterThan(90)
+test("most orders are confirmed, and some need a retry", async () => {
+  const runs = []
+  for (let seed = 1; seed <= 100; seed++) runs.push(await simulate(seed))
+
+  const attemptsIn = (trace: string[]) => trace.filter((line) => /isPaid .* is sent/.test(line)).length
+  expect(runs.filter(({ isConfirmed }) => isConfirmed).length).toBeGreaterThan(90)
+  expect(runs.filter(({ trace }) => attemptsIn(trace) > 2).length).toBeGreaterThan(5)
 })
 
 test("a seed always gives the same run", async () => {

@@ -12,15 +12,19 @@ export interface Scenario {
   readonly play: (cluster: AnyCluster, write: (key: string) => Promise<void>) => Promise<void>
 }
 
-/** Each write reaches only two servers, so that both of their copies are needed. */
-const threeServers: Scenario = {
-  name: "three servers",
+const threeServers = {
   servers: ["n1", "n2", "n3"],
   majorities: [
     ["n1", "n2"],
     ["n2", "n3"],
     ["n3", "n1"],
   ],
+}
+
+/** Each write reaches only two servers, so that both of their copies are needed. */
+const failover: Scenario = {
+  ...threeServers,
+  name: "three servers",
   keys: ["a", "b", "c", "d"],
   play: async (cluster, write) => {
     cluster.connect("n1", "n2")
@@ -28,20 +32,41 @@ const threeServers: Scenario = {
 
     // n1 appends entries that nobody else gets, and n2 takes over.
     cluster.connect("n1")
-    for (const key of ["w", "x", "y", "z"]) await write(key)
+    await write("x")
+    await write("y")
     cluster.connect("n2", "n3")
     await write("b")
 
-    // n1 comes back, and those entries are replaced by fewer.
-    cluster.connect("n2", "n1")
+    // n1 comes back in n2's place, and n3 overwrites those entries.
+    cluster.connect("n3", "n1")
     await write("c")
 
-    // n1 learns of a new term from n3, whose log is behind. So its vote for n2 changes nothing else in its state.
+    // n1 learns of a new term from n2, whose log is behind. So its vote for n3 changes nothing else in its state.
     cluster.restart("n2")
-    cluster.connect("n3", "n1")
-    await cluster.timeOut("n3")
+    cluster.restart("n3")
     cluster.connect("n2", "n1")
+    await cluster.timeOut("n2")
+    await cluster.timeOut("n2")
+    cluster.connect("n3", "n1")
     await write("d")
+  },
+}
+
+/** The entries beyond the new end of a log must not come back from the disk. */
+const shrinkingLog: Scenario = {
+  ...threeServers,
+  name: "a log that gets shorter",
+  keys: ["a", "b"],
+  play: async (cluster, write) => {
+    cluster.connect("n1", "n2")
+    await cluster.timeOut("n1")
+    cluster.connect("n1")
+    for (const key of ["v", "w", "x", "y", "z"]) await write(key)
+
+    cluster.connect("n2", "n3")
+    await write("a")
+    cluster.connect("n2", "n1")
+    await write("b")
   },
 }
 
@@ -57,4 +82,4 @@ const oneServer: Scenario = {
   },
 }
 
-export const scenarios: readonly Scenario[] = [threeServers, oneServer]
+export const scenarios: readonly Scenario[] = [failover, shrinkingLog, oneServer]
