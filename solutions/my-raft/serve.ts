@@ -39,21 +39,22 @@ interface Datagram {
   readonly message: Message
 }
 
+// What the Raft has asked for since the last flush.
+let unsaved: PersistentState | undefined
+const outputs: (() => void)[] = []
+
 let electionTimer: NodeJS.Timeout | undefined
 
-// `Raft` saves its whole state before it sends anything that depends on it, so the host can obey each call at once.
 const host: Host = {
   send(to, message) {
     const datagram: Datagram = { from: id, message }
-    socket.send(JSON.stringify(datagram), portOf(to), "127.0.0.1")
+    outputs.push(() => socket.send(JSON.stringify(datagram), portOf(to), "127.0.0.1"))
   },
   save(state) {
-    // A kill during the write spoils only the second file. To survive a power failure, this would need two fsyncs.
-    writeFileSync(`${file}.new`, JSON.stringify(state))
-    renameSync(`${file}.new`, file)
+    unsaved = state
   },
   apply(command) {
-    console.log(`applied ${JSON.stringify(command)}`)
+    outputs.push(() => console.log(`applied ${JSON.stringify(command)}`))
   },
   resetElectionTimer() {
     clearInterval(electionTimer)
@@ -65,25 +66,33 @@ const host: Host = {
 const saved = existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as PersistentState) : undefined
 const raft = new Raft({ id, servers, maxEntries, saved }, host)
 
-const describeRole = (): string => `${raft.status.role} in term ${String(raft.status.currentTerm)}`
-
-/** Passes an event to the Raft, and says so if that changes its role or its term. */
+/** This Raft has no `await`, so it could flush at once. Waiting lets one write serve all events that come together. */
 function handle(event: () => void): void {
-  const before = describeRole()
   event()
-  if (describeRole() !== before) console.log(describeRole())
+  setImmediate(flush)
 }
 
-console.log(`# ${id} saves in ${file}. Type a command, or kill it with Ctrl-C.`)
-host.resetElectionTimer()
-setInterval(() => raft.onHeartbeatTimeout(), heartbeatMs)
+const describeRole = (): string => `${raft.status.role} in term ${String(raft.status.currentTerm)}`
+let shownRole = describeRole()
 
-socket.on("message", (bytes) => {
-  const { from, message } = JSON.parse(bytes.toString()) as Datagram
-  handle(() => raft.receive(from, message))
-})
+/** Others rely on what a message says even after this server crashes, so the state is saved first (Figure 2). */
+function flush(): void {
+  if (unsaved) {
+    // A kill during the write spoils only the second file. To survive a power failure, this would need fsync.
+    writeFileSync(`${file}.new`, JSON.stringify(unsaved))
+    renameSync(`${file}.new`, file)
+    unsaved = undefined
+  }
 
-createInterface({ input: process.stdin }).on("line", (command) => {
+  if (describeRole() !== shownRole) {
+    shownRole = describeRole()
+    console.log(shownRole)
+  }
+
+  for (const output of outputs.splice(0)) output()
+}
+
+function propose(command: string): void {
   if (command.length > maxCommandLength) {
     console.log(`refused: a command may have ${String(maxCommandLength)} characters`)
     return
@@ -91,4 +100,15 @@ createInterface({ input: process.stdin }).on("line", (command) => {
 
   const isAccepted = raft.propose(command)
   if (!isAccepted) console.log("refused: this server is not the leader")
+}
+
+console.log(`# ${id} saves in ${file}. Type a command, or kill it with Ctrl-C.`)
+host.resetElectionTimer()
+setInterval(() => handle(() => raft.onHeartbeatTimeout()), heartbeatMs)
+
+socket.on("message", (bytes) => {
+  const { from, message } = JSON.parse(bytes.toString()) as Datagram
+  handle(() => raft.receive(from, message))
 })
+
+createInterface({ input: process.stdin }).on("line", (line) => handle(() => propose(line)))

@@ -40,8 +40,8 @@ export function printMilestone(
 
 function formatLastMilestone(choice: ProgramChoice): string {
   const evidence =
-    "It has elected leaders and committed commands through crashes, network partitions and a nemesis's attacks, " +
-    "and no run has violated a safety property."
+    "It has stayed safe through crashes, network partitions and a nemesis's attacks, " +
+    "and in no run could its clients tell it from a single server."
 
   return [
     bold("You have built a Raft of your own design."),
