@@ -48,7 +48,7 @@ function formatLastMilestone(choice: ProgramChoice): string {
     wrap(evidence, 0),
     "",
     `Watch it, and try to break it: ${cyan(`npx workshop lab${formatProgramChoice(choice)}`)}`,
-    "Next: start it as three processes, and kill the leader.",
-    `      Follow "Run it for real" in ${cyan(capstone.page)}`,
+    "Next: plant a bug in it, and then run it as three processes and kill the leader.",
+    `      Go on with ${cyan(capstone.page)}`,
   ].join("\n")
 }

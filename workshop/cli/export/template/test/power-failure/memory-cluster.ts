@@ -1,4 +1,4 @@
-/** Provided: a cluster in memory. The test moves their messages and fires their timers, so a run always repeats. */
+/** Provided: a cluster in memory. The test moves its messages and fires its timers, so a run always repeats. */
 import type { RaftNode, ServerId } from "../../../../../../projects/03-planning/contract.ts"
 import type { RespValue } from "../../../../../../projects/10-the-system/contract.ts"
 import { MemoryDisk } from "./memory-disk.ts"
