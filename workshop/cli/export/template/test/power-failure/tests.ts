@@ -17,7 +17,10 @@ type StartCluster = (options: ClusterOptions) => AnyCluster
 export function testPowerFailures<R extends AnyReplica, T extends AnyTimeout, M extends AnyMessage>(
   code: ServerCode<R, T, M>,
 ): void {
-  const start: StartCluster = (options) => new MemoryCluster(code, options)
+  const start: StartCluster = (options) => {
+    vi.clearAllTimers() // whatever the previous cluster has left
+    return new MemoryCluster(code, options)
+  }
 
   // An engine may schedule its turns with `setTimeout`, for which thousands of turns should not have to wait.
   beforeAll(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] }))
