@@ -109,6 +109,9 @@ function manifestFor({ files, packages }: Linked, description: Description): obj
 /** `npm test` always tries the same seeds, so that its verdict changes only if the code does. */
 const quickFuzzOptions = "--seed 1 --runs 2400"
 
+/** On two cores, Vitest would run one file at a time, although the tests of real servers mostly wait. */
+const vitest = "vitest run --maxWorkers 3"
+
 function scriptsFor({ stage, checks }: Description): Readonly<Record<string, string>> {
   const fuzz = `tsx ${checkFiles.fuzzer}`
   const hasFuzzer = checks.includes("fuzzer")
@@ -118,7 +121,7 @@ function scriptsFor({ stage, checks }: Description): Readonly<Record<string, str
     cli: "tsx scripts/cli.ts",
     server: `tsx ${serverOf(stage)}`,
     // The fuzzer goes first, because real servers with a broken Raft may only hang, and explain nothing.
-    test: hasFuzzer ? `${fuzz} ${quickFuzzOptions} && vitest run` : "vitest run",
+    test: hasFuzzer ? `${fuzz} ${quickFuzzOptions} && ${vitest}` : vitest,
     ...(hasFuzzer && { fuzz }),
     ...(checks.includes("simulator") && { simulate: `tsx ${checkFiles.simulator}` }),
     typecheck: "tsc",
