@@ -67,8 +67,8 @@ const saved = existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Pers
 const raft = new Raft({ id, servers, maxEntries, saved }, host)
 
 /** This Raft has no `await`, so it could flush at once. Waiting lets one write serve all events that come together. */
-function handle(event: () => void): void {
-  event()
+function handle(callRaft: () => void): void {
+  callRaft()
   setImmediate(flush)
 }
 

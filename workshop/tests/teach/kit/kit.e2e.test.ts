@@ -169,7 +169,8 @@ describe("in a kit", () => {
 
     for (const [line, name = "", rest = ""] of started) {
       const paths = rest.match(/(?:workshop|docs|projects)\/[\w./-]+/g) ?? []
-      const missing = paths.filter((path) => !existsSync(join(kitFolder, path)))
+      const provided = paths.filter((path) => !path.startsWith(capstone.folder)) // the student writes those
+      const missing = provided.filter((path) => !existsSync(join(kitFolder, path)))
 
       expect(programs, line).toContain(name)
       expect(missing, line).toEqual([])
