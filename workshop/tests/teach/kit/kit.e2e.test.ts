@@ -167,10 +167,12 @@ describe("in a kit", () => {
 
     expect(started.map(([, name]) => name)).toContain("quint")
 
+    // The capstone's page has the student write this file before they run it.
+    const studentsShell = `${capstone.folder}/serve.ts`
+
     for (const [line, name = "", rest = ""] of started) {
       const paths = rest.match(/(?:workshop|docs|projects)\/[\w./-]+/g) ?? []
-      const provided = paths.filter((path) => !path.startsWith(capstone.folder)) // the student writes those
-      const missing = provided.filter((path) => !existsSync(join(kitFolder, path)))
+      const missing = paths.filter((path) => path !== studentsShell && !existsSync(join(kitFolder, path)))
 
       expect(programs, line).toContain(name)
       expect(missing, line).toEqual([])
