@@ -42,13 +42,27 @@ function toleranceFor(word: string): number {
   return word.length <= 4 || /\d/.test(word) ? 0 : 0.2
 }
 
+/** A question under "Discuss", as `lesson-parts.ts` has marked it. */
+const question = /<li id="(question-\d+)">\s*<p>(.*?)<\/p>/gs
+
+/**
+ * Makes each question under "Discuss" a result of its own, whose title is the question. The answer's words lead to it
+ * too, but the result has no excerpt, because VitePress takes those from below the page's real headings.
+ */
+function withQuestionsAsHeadings(html: string): string {
+  return html.replace(question, (_, anchor: string, text: string) => {
+    const title = text.replace(/<[^>]*>/g, "").replaceAll("\n", " ")
+    return `\n<h3>${title}<a href="#${anchor}"></a></h3>\n`
+  })
+}
+
 export const searchOptions: DefaultTheme.LocalSearchOptions = {
   detailedView: true,
   _render: async (source, env, markdown) => {
     if (notSearched.test(env.relativePath)) return ""
 
     const html = await markdown.renderAsync(source, env)
-    return env.frontmatter?.["search"] === false ? "" : html
+    return env.frontmatter?.["search"] === false ? "" : withQuestionsAsHeadings(html)
   },
   miniSearch: {
     options: { tokenize: splitIntoWords, processTerm: keepKeyword },

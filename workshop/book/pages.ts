@@ -51,6 +51,9 @@ export function targetOf(from: string, link: string): Target | undefined {
  */
 export const sourcePage = (path: string): string => `${sourceFolder}${path.replace(/\.(md|html)$/, "-$1")}.md`
 
+/** The file that shows the same as a screenshot, but in the dark theme. Not every image has one. */
+export const darkVersionOf = (image: string): string => image.replace(/\.\w+$/, "-dark$&")
+
 /** Maps a README to its folder's index page. */
 export const rewrite = (page: string): string => page.replace(/(^|\/)README\.md$/, "$1index.md")
 

@@ -39,6 +39,9 @@ export interface ServeOptions {
   readonly preferredPort?: number
 }
 
+/** The file that is sent in place of one that does not exist. Static hosts use the same name. */
+export const missingPagePath = "404.html"
+
 const contentTypes: Readonly<Record<string, string>> = {
   ".html": "text/html",
   ".js": "text/javascript",
@@ -101,9 +104,11 @@ async function respond(
     eventStreams.add(response)
     response.on("close", () => eventStreams.delete(response))
   } else {
-    const file = render && path === "index.html" ? render(searchParams) : (files.get(path) ?? (await find?.(path)))
-    const status = file === undefined ? 404 : 200
-    writeHead(response, status, contentTypes[extname(path)]).end(file ?? "not found")
+    const lookUp = async (name: string) => files.get(name) ?? (await find?.(name))
+    const file = render && path === "index.html" ? render(searchParams) : await lookUp(path)
+
+    if (file === undefined) writeHead(response, 404, "text/html").end((await lookUp(missingPagePath)) ?? "not found")
+    else writeHead(response, 200, contentTypes[extname(path)]).end(file)
   }
 }
 

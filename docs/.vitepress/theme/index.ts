@@ -1,19 +1,26 @@
 import { inBrowser, onContentUpdated, type EnhanceAppContext, type Theme } from "vitepress"
 import DefaultTheme from "vitepress/theme"
 import { restoreBookmark, saveBookmarkBeforeLab } from "../../../workshop/book/page/bookmark.ts"
+import { showCurrentSection } from "../../../workshop/book/page/current-section.ts"
 import { enablePlayers } from "../../../workshop/book/page/player.ts"
 import { surroundingEditor } from "../../../workshop/web/page/editor-frame.ts"
 import "../../../workshop/book/page/player.css"
 import "../../../workshop/web/page/colours.css"
 import "../../../workshop/web/page/drawing.css"
+import "./text.css"
+import "./lesson.css"
 import "./site.css"
+import "./front-page.css"
 
 if (inBrowser) {
   enablePlayers()
   saveBookmarkBeforeLab()
+  addEventListener("scroll", showCurrentSection)
 }
 
 function onPageShown(): void {
+  showCurrentSection()
+
   const editor = surroundingEditor()
   if (editor) editor.adoptLesson(document)
   else restoreBookmark()
@@ -35,5 +42,5 @@ function enhanceApp({ router }: EnhanceAppContext): void {
   }
 }
 
-/** The default VitePress theme, plus a layout for the front page, pictures that play, and tables for a phone. */
+/** The default VitePress theme, plus the parts of a lesson, a front page, and pictures that play. */
 export default { extends: DefaultTheme, enhanceApp, setup: () => onContentUpdated(onPageShown) } satisfies Theme

@@ -11,6 +11,7 @@ export interface Services {
 
 /** Returns true once the order is paid, or false if three attempts have timed out. */
 export async function checkout(order: string, cents: number, services: Services): Promise<boolean> {
+  // Wrong on purpose. Step 4 shows why.
   for (let attempt = 1; attempt <= 3; attempt++) {
     const payment = pay(order, cents, services).then(() => true)
     const timeout = services.sleep(1_000).then(() => false)

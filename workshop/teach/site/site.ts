@@ -1,6 +1,7 @@
 /** The website: the book, and the versions of the lab, the game and the slides that need no server, and the editor. */
 import { makeTempFolder } from "#host/temp-folders"
 import { buildAndSaveBook, buildBook, savedBook, type Book } from "../../book/build.ts"
+import { formatMissingPage } from "../../book/missing-page.tsx"
 import { pageOf } from "../../book/pages.ts"
 import { bookSources } from "../../book/sources.ts"
 import { editorFiles } from "../../editor/build/editor-files.ts"
@@ -9,6 +10,7 @@ import { staticLabFiles } from "../../lab/lab-files.ts"
 import { inFolder, writeFiles, type Files } from "../../lib/files.ts"
 import { withElapsedTime } from "../../lib/text/output.ts"
 import { UsageError } from "../../lib/usage-error.ts"
+import { missingPagePath } from "../../web/http-server.ts"
 import { plainFiles } from "../kit/contents.ts"
 import { slideFiles } from "../slides/build.tsx"
 import { deckNames } from "../slides/decks.ts"
@@ -36,6 +38,7 @@ export async function siteFiles({ forStudents, hasSuites = true, address }: Site
   const game = await gameFiles({ isStaticSite: true, hasEditor })
   const files: Files = new Map([
     ...book.files,
+    [missingPagePath, formatMissingPage()],
     ...(await staticLabFiles({ hasEditor })),
     ...inFolder("lab", game),
     ...editor,

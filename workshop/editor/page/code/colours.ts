@@ -1,15 +1,16 @@
-/** The colours of code. They are the site's, so they follow its switch between light and dark. */
+/** The colours of code. They are the book's, so a lesson's code looks the same when the student has typed it. */
 import { typescriptLanguage } from "@codemirror/lang-javascript"
 import { HighlightStyle } from "@codemirror/language"
 import { highlightCode, tags } from "@lezer/highlight"
+import { codeColours } from "../../../web/code-colours.ts"
 
 export const colours = HighlightStyle.define([
-  { tag: tags.comment, color: "var(--soft)" },
-  { tag: tags.keyword, color: "var(--t4)" },
-  { tag: tags.string, color: "var(--t3)" },
-  { tag: [tags.number, tags.bool, tags.null], color: "var(--t2)" },
-  { tag: tags.typeName, color: "var(--t6)" },
-  { tag: [tags.function(tags.variableName), tags.function(tags.propertyName)], color: "var(--t1)" },
+  { tag: tags.comment, color: codeColours.comment },
+  { tag: tags.keyword, color: codeColours.keyword },
+  { tag: tags.string, color: codeColours.string },
+  { tag: [tags.number, tags.bool, tags.null], color: codeColours.constant },
+  { tag: tags.typeName, color: codeColours.type },
+  { tag: [tags.function(tags.variableName), tags.function(tags.propertyName)], color: codeColours.function },
 ])
 
 export function createCodeBlock(code: string): HTMLElement {
