@@ -8,16 +8,21 @@ import type { DefaultTheme } from "vitepress"
 const notSearched = /HINTS\.md$|^solutions\/.*\/|^docs\/teach\/slides\//
 
 /**
- * The factor for the score of a page's sections. Some pages mention everything and explain little to a student.
+ * The factor for the score of a page's sections. Some pages mention everything and explain little to a student, and two
+ * are written to answer a beginner's questions.
  * @param address  the address of a section, such as `docs/learn/introduction.html#terms`
  */
 function weightOfPage(address: string): number {
   const history = /CHANGELOG|upgrading|docs\/adr\//
   const lists = /CATALOGUE|docs\/reference\/paper|docs\/teach\/days\//
   const forContributors = /CONTRIBUTING|docs\/contributing\//
+  const forFewReaders = /optional|docs\/(teach|learn\/days|test-your-raft|tla)\/|language-protocol/
+  const forBeginners = /glossary|learn\/introduction/
 
   if (history.test(address)) return 0.1
-  return lists.test(address) || forContributors.test(address) ? 0.3 : 1
+  if (lists.test(address) || forContributors.test(address)) return 0.3
+  if (forFewReaders.test(address)) return 0.6
+  return forBeginners.test(address) ? 1.4 : 1
 }
 
 /** "Figure 8" is one word. As two, it would match every page of project 8 that mentions any figure. */
@@ -66,6 +71,6 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
   },
   miniSearch: {
     options: { tokenize: splitIntoWords, processTerm: keepKeyword },
-    searchOptions: { fuzzy: toleranceFor, boostDocument: weightOfPage },
+    searchOptions: { fuzzy: toleranceFor, boostDocument: weightOfPage, boost: { title: 3, text: 2, titles: 0.5 } },
   },
 }
