@@ -5,7 +5,7 @@ import { levels } from "../../workshop/game/levels/index.ts"
 import { escape } from "../../workshop/web/escape.ts"
 import { attributeOf, ownHtml, tokensPerParagraph, type State } from "./tokens.ts"
 
-/** Level 1 takes the place of the game's picture, beside the opening. Adds `git clone` if the repository URL is known. */
+/** Puts level 1 in place of the game's picture, beside the opening. Adds `git clone` if the repository is known. */
 export function makeFrontPage(state: State): void {
   const { tokens } = state
   const picture = tokens.findIndex(({ children }) =>

@@ -8,8 +8,8 @@ import { endOfBlock, ownHtml, surround, type State, type Token } from "./tokens.
 
 export function markLessonParts(state: State): void {
   markNumberedHeadings(state)
-  markWrongCode(state)
   markCards(state)
+  markWrongCode(state)
   markQuestions(state)
 }
 
@@ -22,7 +22,7 @@ function markNumberedHeadings(state: State): void {
       /^((?:Project|Chapter|Day|Steps?|Milestone) \d[^:]*): (.*)/.exec(first?.content ?? "") ?? []
     if (!words || !first || number === undefined || rest === undefined) continue
 
-    first.content = rest
+    first.content = capitalize(rest)
     words.unshift(ownHtml(state, `<span class="heading-number">${escape(number)}<span>: </span></span>`))
   }
 }
@@ -91,7 +91,7 @@ function removeOpening({ children }: Token): void {
 const isComment = (token: Token | undefined): boolean =>
   token?.type === "html_block" && token.content.startsWith("<!--")
 
-/** A task is one paragraph, with the block that it introduces if it ends in a colon. A first step is a task as a whole. */
+/** A task is one paragraph, and also the next block if it ends in a colon. A first step is a task as a whole. */
 function endOfTask(tokens: readonly Token[], start: number): number {
   const isFirstStep = tokens[start - 1]?.content.startsWith("<!-- first step -->")
   if (isFirstStep) return tokens.findIndex(({ content }) => content.startsWith("<!-- end of first step -->"))

@@ -31,6 +31,17 @@ export function labelWideTables(tokens: readonly Token[]): void {
   }
 }
 
+/** Makes the empty corner of a table an ordinary cell, since a screen reader would announce it as a heading. */
+export function demoteEmptyHeadings(tokens: readonly Token[]): void {
+  for (const [i, token] of tokens.entries()) {
+    const closing = tokens[i + 2]
+    if (token.type !== "th_open" || tokens[i + 1]?.content !== "" || !closing) continue
+
+    token.tag = "td"
+    closing.tag = "td"
+  }
+}
+
 function cellsIn(tokens: readonly Token[]): readonly Cell[] {
   const cells: Cell[] = []
   for (const [i, token] of tokens.entries()) {

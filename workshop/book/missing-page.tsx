@@ -1,6 +1,6 @@
 /**
- * The page for an address that doesn't exist. A host sends it for any such address, however deep, so it can load nothing
- * by a relative path. VitePress's own page does, and stays blank.
+ * The page for an address that doesn't exist. A host sends it for any such address, however deep, so it can load
+ * nothing by a relative path. VitePress's own page does, and stays blank.
  */
 import { formatDocument, Styles } from "../web/document.tsx"
 import { courseTitle, navigationLinks } from "../web/navigation.ts"

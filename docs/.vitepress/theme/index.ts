@@ -19,7 +19,7 @@ if (inBrowser) {
 }
 
 function onPageShown(): void {
-  showCurrentSection()
+  requestAnimationFrame(showCurrentSection) // by then, VitePress has made the outline
 
   const editor = surroundingEditor()
   if (editor) editor.adoptLesson(document)

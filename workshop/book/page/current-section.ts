@@ -7,7 +7,7 @@ export function currentHeading(page: Document, selector: string): Element | unde
   return headings.findLast((heading) => heading.getBoundingClientRect().top < middle)
 }
 
-/** On a narrow screen, VitePress folds the outline into a menu. This makes the menu's button name the current section. */
+/** On a narrow screen, VitePress folds the outline into a menu. This makes its button name the current section. */
 export function showCurrentSection(): void {
   const button = document.querySelector(".VPLocalNavOutlineDropdown > button")
   const title = currentHeading(document, "h2")?.textContent

@@ -3,6 +3,7 @@
  * whether or not its reader has a terminal.
  */
 import { render } from "preact"
+import { currentHeading } from "../../book/page/current-section.ts"
 import { Prose } from "../../web/prose.tsx"
 import { describeAction, describeCommand } from "../command-names.ts"
 import { looksLikeCommand, parseCommand, type Command } from "../commands.ts"
@@ -11,8 +12,6 @@ import { data } from "./data.ts"
 import { bookmarkPath, type EditorSession } from "./editor-session.ts"
 import { pathOf, siteRoot } from "./loading/frames.ts"
 import { keepReadingPosition } from "./reading-position.ts"
-
-const prompt = "$ "
 
 const bookPathOf = (page: Document): string => pathOf(page.location.href.slice(siteRoot.length))
 
@@ -24,7 +23,7 @@ export function adoptLesson(page: Document, session: EditorSession): void {
   page.head.append(Object.assign(page.createElement("style"), { textContent: data.lessonStyles }))
   replaceEditorLink(page)
 
-  for (const block of content.querySelectorAll("div.language-console")) adoptCommandBlock(block, session)
+  for (const block of content.querySelectorAll(".terminal")) adoptCommandBlock(block, session)
   for (const code of content.querySelectorAll(":not(pre) > code")) adoptInlineCommand(code, session)
 
   // The book's router leaves a link alone if it has a target. A picture creates its link later, so it already has one.
@@ -59,11 +58,7 @@ function saveBookmark(page: Document, { work, state }: EditorSession): void {
   const stage = lessonStageOf(path)
   if (!stage || path !== pathOf(state.lesson.address)) return
 
-  const headings = [...page.querySelectorAll(".vp-doc :is(h2, h3)")]
-  const middle = page.documentElement.clientHeight / 2
-  const current = headings.findLast((heading) => heading.getBoundingClientRect().top < middle)
-
-  const bookmark = `${path}#${current?.id ?? ""}`
+  const bookmark = `${path}#${currentHeading(page, "h2, h3")?.id ?? ""}`
   if (work.text(bookmarkPath(stage)) !== bookmark) work.write(bookmarkPath(stage), bookmark)
 }
 
@@ -79,22 +74,21 @@ const createNote = (text: string): HTMLElement =>
 /** Replaces the block's commands with buttons above it. What remains is an example of their output. */
 function adoptCommandBlock(block: Element, session: EditorSession): void {
   const bar = Object.assign(document.createElement("div"), { className: "command-bar" })
-  const typedLines = () => [...block.querySelectorAll(".line")].filter((line) => line.textContent.startsWith(prompt))
+  const typedLines = () => [...block.querySelectorAll(".command")]
   if (typedLines().length === 0) return
 
   for (const line of typedLines()) {
-    const command = parseCommand(line.textContent.slice(prompt.length))
+    const command = parseCommand(line.lastChild?.textContent?.trim() ?? "")
     if (!command) continue
 
     bar.append(createButton(describeAction(command), command, session))
-    line.nextSibling?.remove() // the line break
     line.remove()
   }
   block.before(bar)
 
   const needsTerminal = typedLines().length > 0
   if (needsTerminal) bar.append(createNote("This needs a terminal. To try it, download your work into a clone."))
-  else if (block.querySelector(".line")) block.querySelector(".lang")?.replaceChildren("example output")
+  else if (block.querySelector(".line")) block.querySelector(".part-label")?.replaceChildren("Example output")
   else block.remove()
 }
 

@@ -4,13 +4,16 @@ import { filesIn, inFolder, readFiles } from "../../lib/files.ts"
 import { freePort } from "../../lib/ports.ts"
 import { stateFolder } from "../../lib/root.ts"
 import type { After } from "../../lib/clean-up.ts"
-import { serve } from "../../web/http-server.ts"
+import { missingPagePath, serve } from "../../web/http-server.ts"
 
 export const siteFolder = join(stateFolder, "site")
 
 /** @returns the front page's URL */
 export async function hostSite(after: After): Promise<string> {
-  const files = inFolder("some/course", readFiles(filesIn(".", siteFolder), siteFolder))
+  const site = readFiles(filesIn(".", siteFolder), siteFolder)
+  const files = inFolder("some/course", site)
+  files.set(missingPagePath, site.get(missingPagePath) ?? "")
+
   const { address } = await serve(after, { files, listenOptions: { port: await freePort() } })
   return `${address}some/course/`
 }

@@ -18,7 +18,15 @@ import { root, stateFolder } from "../../lib/root.ts"
 import { expectOnlyBookServed } from "../book/only-book-served.ts"
 import { addPrivateFiles } from "../teach/kit/leaks.ts"
 import { EditorPage, withhold } from "../editor/editor-page.ts"
-import { browserTest, hasBrowser, laptop, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
+import {
+  accessibilityProblems,
+  browserTest,
+  hasBrowser,
+  laptop,
+  launchBrowser,
+  outOfSightScript,
+  phone,
+} from "../helpers/browser.ts"
 import { hangTimeoutMs, SharedClone, Terminal } from "../helpers/clone.ts"
 
 /**
@@ -264,7 +272,40 @@ browserTest("in project 4's lesson, the code fits its column, and a folded index
   await link.click()
 
   await expect.poll(() => page.evaluate(outOfSightScript("#rule-11")), { timeout: hangTimeoutMs }).toEqual([])
-  expect(await page.locator("#rule-11").innerText()).toMatch(/^Only a conflict.*rule 11$/s)
+  expect(await page.locator("#rule-11").innerText()).toMatch(/^Rule 11\s+Only a conflict/)
+})
+
+browserTest.for(["light", "dark"] as const)(
+  "in the %s theme, a lesson's parts are marked, share one column, and have no problem of accessibility",
+  async (colorScheme) => {
+    const page = await visit("projects/04-the-log/#step-4-store-entries-that-fit", { viewport: laptop, colorScheme })
+
+    expect(await page.locator(".task .wrong-code").first().innerText()).toMatch(/^wrong on purpose.*const kept/is)
+    expect(await page.locator(".prediction").first().innerText()).toMatch(/^predict.*Answer$/is)
+    expect(await page.locator(".vp-doc").innerText()).not.toMatch(/Your task\.|Predict\./)
+
+    const widths = "[...document.querySelectorAll('.vp-doc > div > *')].map((block) => block.offsetWidth)"
+    expect(await page.evaluate(`new Set(${widths}).size`)).toBe(1)
+    expect(await accessibilityProblems(page)).toEqual([])
+
+    await page.locator(".outline-link.active", { hasText: "Step 4" }).waitFor()
+    await page.setViewportSize(phone)
+    await page.evaluate("document.querySelector('#step-5-survive-a-late-message').scrollIntoView()")
+    await page.getByRole("button", { name: "Step 5: Survive" }).waitFor()
+  },
+)
+
+browserTest("a terminal's button copies its commands, without prompts or output", async () => {
+  const page = await visit("projects/10-the-system/", {
+    viewport: laptop,
+    permissions: ["clipboard-read", "clipboard-write"],
+  })
+  const terminal = page.locator(".terminal", { hasText: "cli -p 8002 INCR" })
+  await terminal.getByRole("button").click()
+
+  await expect
+    .poll(() => page.evaluate("navigator.clipboard.readText()"), { timeout: hangTimeoutMs })
+    .toBe("npx workshop cli -p 8001 INCR visits\nnpx workshop cli -p 8002 INCR visits")
 })
 
 browserTest("the front page has its game, and a search that takes questions and keeps the answers back", async () => {
@@ -292,6 +333,14 @@ browserTest("the front page has its game, and a search that takes questions and 
 
   expect(await firstResults("why can't a leader commit entries from previous terms", 1)).toContain("projects/06")
   await page.locator("a.result .excerpt", { hasText: "current term" }).first().waitFor()
+
+  expect(await firstResults("what happens if two candidates tie", 1)).toContain("#split-vote")
+  expect(await firstResults("Figure 2", 1)).toContain("#figure-2")
+
+  // A question under "Discuss" is found by its own words, and its answer is not shown.
+  const question = page.locator("a.result[href$='06-consensus/#question-1']")
+  expect(await firstResults("why is commitIndex not saved to disk", 3)).toContain("06-consensus/#question-1")
+  expect(await question.innerText()).toMatch(/Why is that harmless\?\s*$/)
 
   expect(await firstResults("hints and review of project 4", Infinity)).not.toMatch(/HINTS|reviews\//)
 })

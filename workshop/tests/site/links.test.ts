@@ -206,10 +206,10 @@ browserTest("the front page plays level 1 on a laptop and on a phone, and a win 
   const page = await follow(introduction.locator("a.title"))
   const game = page.frameLocator("iframe[loading=lazy]")
 
-  // On a laptop, the game and its caption are beside the opening. On a phone, they fit on the screen below it.
-  await expect.poll(() => page.evaluate(outOfSightScript(".hero figure")), { timeout: hangTimeoutMs }).toEqual([])
+  // On a laptop, the game is beside the opening. On a phone, it fits on the screen below it.
+  await expect.poll(() => page.evaluate(outOfSightScript(".hero .game")), { timeout: hangTimeoutMs }).toEqual([])
   await page.setViewportSize(phone)
-  expect((await page.locator(".hero figure").boundingBox())?.height).toBeLessThan(phone.height)
+  expect((await page.locator(".hero .game").boundingBox())?.height).toBeLessThan(phone.height)
 
   for (const selector of ["#controls .next", ".suggested", "#controls .next"]) await game.locator(selector).click()
   await game.locator(".missing").waitFor()
@@ -224,6 +224,17 @@ browserTest("the front page's text does not wait for the game", async () => {
   const page = await context.newPage()
   await page.route("**/lab/**", () => undefined) // never answered
   await page.goto(base, { waitUntil: "commit" })
+  await page.locator("#lead").waitFor()
+})
+
+browserTest("a missing page deep in the site says so, and leads back to the site", async () => {
+  const page = await context.newPage()
+  const response = await page.goto(`${base}projects/06-consensus/no/such-page.html`)
+  expect(response?.status()).toBe(404)
+
+  await page.getByRole("heading", { name: "This page doesn't exist" }).waitFor()
+  await page.waitForFunction(`document.baseURI === ${JSON.stringify(base)}`)
+  await page.getByRole("link", { name: "The front page" }).click()
   await page.locator("#lead").waitFor()
 })
 

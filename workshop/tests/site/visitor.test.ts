@@ -19,7 +19,7 @@ async function visit(visitor: BrowserContext, path: string): Promise<Page> {
   return page
 }
 
-browserTest("the front page's first screen has the course, three ways in and the editor", async () => {
+browserTest("the front page's first screen has one first thing to do, three ways in, and few words", async () => {
   const page = await visit(await newVisitor({ viewport: phone }), "")
 
   for (const viewport of [phone, laptop]) {
@@ -28,12 +28,26 @@ browserTest("the front page's first screen has the course, three ways in and the
     expect(await page.locator("#lead").innerText()).toMatch(
       /^Build Raft.*consensus.*course.*projects.*five-day.*class/s,
     )
-    expect(await page.locator(".editor-link a:visible").getAttribute("href")).toMatch(/editor\/$/)
-    await expect
-      .poll(() => page.evaluate(outOfSightScript("#lead, .editor-link")), { timeout: hangTimeoutMs })
-      .toEqual([])
+    expect(await page.locator(".first-thing a").getAttribute("href")).toContain(introduction)
+    await expect.poll(() => page.evaluate(outOfSightScript("#lead")), { timeout: hangTimeoutMs }).toEqual([])
   }
+
+  const words = (await page.locator("#lead").innerText()).split(/\s+/)
+  expect(words.length).toBeLessThan(80)
 })
+
+browserTest.for(["light", "dark"] as const)(
+  "the front page shows only the screenshots for the %s theme",
+  async (colorScheme) => {
+    const page = await visit(await newVisitor({ colorScheme }), "")
+    const files = await page.evaluate<string[]>(
+      "[...document.images].filter((it) => it.checkVisibility()).map((it) => it.src)",
+    )
+
+    expect(files).toHaveLength(2)
+    for (const file of files) expect(file.includes("-dark"), file).toBe(colorScheme === "dark")
+  },
+)
 
 async function mainTextOf(path: string): Promise<string> {
   const html = await (await fetch(site + path)).text()
