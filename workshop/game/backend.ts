@@ -54,10 +54,11 @@ export const gamePage = "play.html"
 export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
   const folder = join(root, "workshop/game/page")
   const description = "A puzzle game. Each level's Raft lacks one rule, and you show what that costs."
-  return pageFiles(
-    { name: "game", title: "Break Raft", description, folder, stylesheet: "game.css", htmlFile: gamePage },
-    { ...data, projects: stages.map(({ name }) => name) } satisfies GameData,
-  )
+  const styles = { stylesheet: "game.css", moreStylesheets: ["wide-screen.css", "front-page.css"] }
+  return pageFiles({ name: "game", title: "Break Raft", description, folder, ...styles, htmlFile: gamePage }, {
+    ...data,
+    projects: stages.map(({ name }) => name),
+  } satisfies GameData)
 }
 
 /**

@@ -2,6 +2,7 @@
 import type { Message, RaftNode } from "../../projects/03-planning/contract.ts"
 import { formatList } from "../lib/text/list.ts"
 import { Board, TextRow, type ServerSelection } from "../web/board/board.tsx"
+import { columnsFor } from "../web/board/draw-row.ts"
 import { rowOf, describeTally, describeVote, type Highlight } from "../web/board/row.ts"
 import { shownMessage, type ShownMessage } from "../web/board/message.ts"
 import { formatMessageLabel, formatReadAnswer } from "./sentences.ts"
@@ -16,6 +17,8 @@ interface GameBoardProps {
   readonly flight?: MessageInFlight | null | undefined
   /** Whether to keep room for messages. Default: yes. */
   readonly hasGutters?: boolean
+  /** How many entries of full width a row has room for. Default: four. */
+  readonly room?: number | undefined
   /**
    * Whether each server shows whom it has voted for. The client's line is then left out. Levels about elections use
    * this.
@@ -29,6 +32,7 @@ export function GameBoard({
   highlights = [],
   flight = null,
   hasGutters = true,
+  room = 4,
   showsVotes,
 }: GameBoardProps) {
   const rows = gameState.nodes.map((node) => ({
@@ -39,6 +43,7 @@ export function GameBoard({
   return (
     <Board
       rows={rows}
+      columns={columnsFor(rows, { room })}
       selection={selection}
       above={!showsVotes && <Client gameState={gameState} highlights={highlights} />}
       messages={hasGutters ? messagesOnBoard(gameState, flight) : undefined}

@@ -14,6 +14,7 @@ import { levelScreen } from "./level-screen.tsx"
 import { endScreen, firstUnwonLevel, menuScreen } from "./menu-screens.tsx"
 import { addToProgress, loadProgress } from "./progress.ts"
 import { PageContext, type Action, type GameScreen } from "./screen.tsx"
+import { isOnFrontPage } from "./surroundings.ts"
 
 const page = clearPage()
 
@@ -122,7 +123,7 @@ document.addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
 addEventListener("hashchange", () => void run(openAddress))
 
 // The front page embeds one level in an iframe. Links must open in the whole window, and not inside the iframe.
-if (isFramed && !editor) {
+if (isOnFrontPage) {
   const base = document.createElement("base")
   base.target = "_top"
   document.head.append(base)

@@ -15,6 +15,7 @@ import { sendRequest } from "./send-request.ts"
 import { MoveButtons, SkipButton } from "./controls.tsx"
 import { markGuideSeen } from "./progress.ts"
 import { GameFrame, useAct, type GameScreen } from "./screen.tsx"
+import { clickOrTap } from "./surroundings.ts"
 import { NarrationAnimator } from "./animator.ts"
 import { MessageList, Sentences } from "./narration-view.tsx"
 import { RichText } from "./words.tsx"
@@ -103,7 +104,11 @@ function Guide({ screen }: { readonly screen: GuideScreen }) {
         />
       }
       rows={guide.servers + countGutters(guide.servers)}
-      controls={frame ? <SkipButton animator={animator} /> : <Task screen={screen} game={game} />}
+      controls={
+        <div class="actions guide">
+          {frame ? <SkipButton animator={animator} /> : <Task screen={screen} game={game} />}
+        </div>
+      }
       narration={
         frame ? <Sentences sentences={frame.sentences} /> : <LessonText lesson={lesson} narration={narration} />
       }
@@ -160,6 +165,7 @@ function Task({ screen, game }: { readonly screen: GuideScreen; readonly game: G
   const server = actingServer(lesson)
   return (
     <>
+      <h2 class="label">Your move</h2>
       <p>
         <RichText text={lesson.task} />
       </p>
@@ -171,7 +177,9 @@ function Task({ screen, game }: { readonly screen: GuideScreen; readonly game: G
           onMove={(move) => screen.move(move)}
         />
       ) : (
-        <p class="prompt">Tap {server} above.</p>
+        <p class="prompt">
+          {clickOrTap} {server} on the board.
+        </p>
       )}
     </>
   )

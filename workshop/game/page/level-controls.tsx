@@ -1,24 +1,43 @@
-/** The buttons below a level's board, during play and after a win. */
+/** A level's buttons, during play and after a win. */
 import { nodeIn, type GameState } from "../game-state.ts"
-import { fewestMovesOf } from "../level.ts"
-import { serversIn } from "../moves.ts"
+import { fewestMovesOf, type Level } from "../level.ts"
+import { serversIn, type MoveType } from "../moves.ts"
 import { offeredMoves } from "../offers.ts"
 import { MoveButtons, SkipButton } from "./controls.tsx"
 import { actingServerOf, type GameProps, type LevelProps, type LevelState } from "./level-state.ts"
 import { ActionButton } from "./screen.tsx"
+import { clickOrTap, isOnFrontPage } from "./surroundings.ts"
 import { WinActions, WinTools } from "./win-view.tsx"
+
+/** The types of move whose buttons fit into two rows. A level with any other type needs a third. */
+const basicMoveTypes: readonly MoveType[] = [
+  "elect",
+  "write",
+  "replicate",
+  "restart",
+  "timeout",
+  "requestVote",
+  "addServers",
+]
+
+const mostRowsIn = ({ moveTypes }: Level): number => (moveTypes.every((type) => basicMoveTypes.includes(type)) ? 2 : 3)
 
 export function LevelControls({ state, game }: GameProps) {
   const undo = () => state.rewindTo(state.moves.length - 1)
+  const canUndo = state.moves.length > 0
 
-  // Undo is shown both during play and after a win, so that it never moves.
+  // Undo is shown both during play and after a win, so that it never moves. The front page saves every word it can.
   return (
     <>
-      {state.isWon ? <WinActions state={state} /> : <PlayActions state={state} game={game} />}
+      <div class="actions" style={{ "--move-rows": mostRowsIn(state.level) }}>
+        {state.isWon ? <WinActions state={state} /> : <PlayActions state={state} game={game} />}
+      </div>
       <div class="tools">
-        <ActionButton id="undo" action={undo} isDisabled={state.moves.length === 0}>
-          Undo
-        </ActionButton>
+        {(canUndo || !isOnFrontPage) && (
+          <ActionButton id="undo" action={undo} isDisabled={!canUndo}>
+            Undo
+          </ActionButton>
+        )}
         {state.isWon ? <WinTools state={state} game={game} /> : <PlayTools state={state} />}
       </div>
     </>
@@ -42,17 +61,28 @@ function PlayActions({ state, game: { gameState } }: GameProps) {
 
   return (
     <>
+      <MovesHeading chosen={chosen} />
       {(chosen === null || moves.length === 0) && <p class="prompt">{formatPrompt(state, gameState)}</p>}
       <MoveButtons moves={moves} gameState={gameState} suggested={suggested} onMove={(move) => state.move(move)} />
     </>
   )
 }
 
+function MovesHeading({ chosen }: { readonly chosen: string | null }) {
+  if (chosen === null) return <h2 class="label">Your move</h2>
+
+  return (
+    <h2 class="label">
+      Your move with {chosen} <small>{clickOrTap} a server to see its moves</small>
+    </h2>
+  )
+}
+
 /** What to say when no server is chosen, or the chosen one has no moves. */
 function formatPrompt(state: LevelState, gameState: GameState): string {
   const { chosen } = state
-  if (chosen === null) return `Tap ${actingServerOf(state.guidedMove) ?? "a server"} to see what it can do.`
-  if (nodeIn(gameState, chosen).role === "leader") return `${chosen} is a leader now. Tap another server.`
+  if (chosen === null) return `${clickOrTap} ${actingServerOf(state.guidedMove) ?? "a server"} to see what it can do.`
+  if (nodeIn(gameState, chosen).role === "leader") return `${chosen} is a leader now. ${clickOrTap} another server.`
   return `${chosen} can do nothing until it is a member.`
 }
 

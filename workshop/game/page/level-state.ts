@@ -1,6 +1,5 @@
 /** A level in play: its game, and what the player has asked to see. `level-view.tsx` draws it. */
 import { toLink } from "../../raft/scenes/scene.ts"
-import { isFramed } from "../../web/page/common.ts"
 import type { Game } from "../game.ts"
 import { fewestMovesOf, type Level } from "../level.ts"
 import { levels } from "../levels/index.ts"
@@ -11,6 +10,7 @@ import { writeAddress, type GameAddress } from "./address.ts"
 import { sendRequest, sendToBackend, isStaticSite } from "./send-request.ts"
 import { addToProgress, loadProgress } from "./progress.ts"
 import { NarrationAnimator } from "./animator.ts"
+import { isOnFrontPage, isWideScreen } from "./surroundings.ts"
 
 /**
  * A replay of the winning moves on the correct Raft (`real`) or on the student's (`yours`). `at` is the index of the
@@ -36,8 +36,11 @@ export class LevelState {
   readonly level: Level
   readonly animator: NarrationAnimator
   game: Game | null = null
-  /** The server that the player has chosen. */
-  chosen: string | null = null
+  /**
+   * The server whose moves are shown. A wide screen begins with n1's, so that the player sees at once what a move is.
+   * On a narrow one, they would cover the level's introduction.
+   */
+  chosen: string | null = isWideScreen() ? "n1" : null
   /** How many of the level's hints have been given, and whether the newest is on the screen. */
   hints = { given: 0, isOpen: false }
   /** The suggested next move, if the player has asked for one; `thinking` while the search runs. */
@@ -117,7 +120,7 @@ export class LevelState {
    * has followed the solution. Otherwise `null`.
    */
   get guidedMove(): string | null {
-    if (!isFramed) return null
+    if (!isOnFrontPage) return null
 
     const plan = this.level.solution?.split("; ") ?? []
     const followsPlan = this.moves.every((move, i) => move === plan[i])

@@ -1,26 +1,28 @@
 /** Draws a level. Its buttons are in `level-controls.tsx`, and the texts that follow a win in `win-view.tsx`. */
 import { countGutters } from "../../web/board/traffic.ts"
 import { GameBoard } from "../game-state-view.tsx"
+import type { Level } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"
 import { parseMoves } from "../moves.ts"
+import { sentencesIn, type Sentence } from "../narration.ts"
 import type { MoveHint } from "../next-move.ts"
 import { LevelControls } from "./level-controls.tsx"
 import { actingServerOf, type GameProps, type LevelProps } from "./level-state.ts"
 import { MessageList, NarrationText, Sentences } from "./narration-view.tsx"
 import { loadProgress } from "./progress.ts"
 import { ActionButton, GameFrame, useAct } from "./screen.tsx"
+import { isOnFrontPage } from "./surroundings.ts"
 import { ReplayBanner, WinText } from "./win-view.tsx"
 import { RichText } from "./words.tsx"
 
 export function LevelView({ state }: LevelProps) {
   const { level, game, replay } = state
-  const above = `Level ${numberOf(level)} of ${levels.length}`
-  if (!game) return <GameFrame title={level.title} above={above} />
+  const heading = headingOf(level)
+  if (!game) return <GameFrame {...heading} />
 
   return (
     <GameFrame
-      title={level.title}
-      above={above}
+      {...heading}
       brief={replay ? <ReplayBanner replay={replay} /> : <Brief state={state} />}
       board={<LevelBoard state={state} game={game} />}
       rows={level.servers + countGutters(level.servers)}
@@ -31,6 +33,14 @@ export function LevelView({ state }: LevelProps) {
       <Details state={state} game={game} />
     </GameFrame>
   )
+}
+
+/** The front page has no room for the brief, so its title is the goal's first words, which are between stars. */
+function headingOf(level: Level): { readonly above: string; readonly title: string } {
+  if (!isOnFrontPage) return { above: `Level ${numberOf(level)} of ${levels.length}`, title: level.title }
+
+  const [, goal = level.title] = /^\*(.+?)[:,]?\*/.exec(level.task) ?? []
+  return { above: "Play Break Raft", title: goal }
 }
 
 function Brief({ state: { level } }: LevelProps) {
@@ -46,40 +56,42 @@ function Brief({ state: { level } }: LevelProps) {
   )
 }
 
+/**
+ * How many entries a row has room for on the front page. Its frame limits the board's height, so the rows get shorter
+ * or longer with its width, and their labels keep their size.
+ */
+const roomOnFrontPage = (): number => (innerWidth < 460 ? 3.25 : 5)
+
 function LevelBoard({ state, game }: GameProps) {
   const act = useAct()
   const { level, animator, replay, chosen, isWon } = state
   const { frame } = animator
-  const showsVotes = level.moveTypes.includes("requestVote")
+  const layout = {
+    showsVotes: level.moveTypes.includes("requestVote"),
+    room: isOnFrontPage ? roomOnFrontPage() : undefined,
+  }
 
   const suggested = frame ? null : actingServerOf(state.guidedMove)
   const onChoose = (id: string): void => act(() => state.choose(id))
   const selection = isWon ? undefined : { chosen, suggested, onChoose }
   if (frame) {
-    return <GameBoard gameState={frame.gameState} flight={frame.flight} selection={selection} showsVotes={showsVotes} />
+    return <GameBoard gameState={frame.gameState} flight={frame.flight} selection={selection} {...layout} />
   }
 
   if (replay) {
     const { trial, at } = replay
     const gameState = trial?.narrations[at]?.after ?? game.gameState
     const highlights = trial?.broken?.at === at ? trial.broken.highlights : []
-    return <GameBoard gameState={gameState} highlights={highlights} showsVotes={showsVotes} />
+    return <GameBoard gameState={gameState} highlights={highlights} {...layout} />
   }
 
-  return (
-    <GameBoard
-      gameState={game.gameState}
-      highlights={game.harm?.highlights}
-      selection={selection}
-      showsVotes={showsVotes}
-    />
-  )
+  return <GameBoard gameState={game.gameState} highlights={game.harm?.highlights} selection={selection} {...layout} />
 }
 
 /** What the player has asked for last: a hint, the reply to a claim, or the narration of a move. */
 function LevelText({ state, game }: GameProps) {
   const { level, animator, hints, advice, claim } = state
-  if (animator.frame) return <Sentences sentences={animator.frame.sentences} />
+  if (animator.frame) return <Events sentences={animator.frame.sentences} />
   if (state.isWon) return <WinText state={state} game={game} />
   if (claim === "choosing") return null
 
@@ -98,11 +110,28 @@ function LevelText({ state, game }: GameProps) {
   if (hints.isOpen) return <Hints state={state} />
 
   const narration = game.refused ?? game.narrations.at(-1)
-  return narration ? <NarrationText narration={narration} /> : <Opening state={state} />
+  return narration ? <Events sentences={sentencesIn(narration)} /> : <Opening state={state} />
 }
 
-/** The text before the first move. It is below the board, so that the board stays in place when the text goes. */
+function Events({ sentences }: { readonly sentences: readonly Sentence[] }) {
+  return (
+    <>
+      <h2 class="label">What happened</h2>
+      <Sentences sentences={sentences} />
+    </>
+  )
+}
+
+/** The text before the first move. It is not above the board, so that the board stays in place when the text goes. */
 function Opening({ state: { level, challenge, mayBeUnbreakable } }: LevelProps) {
+  if (isOnFrontPage) {
+    return (
+      <p class="first-words">
+        <b>Flaw:</b> {level.flaw}
+      </p>
+    )
+  }
+
   const { hasSeenGuide, won } = loadProgress()
   const isNewPlayer = !hasSeenGuide && won.length < 2
   // A number of moves would give away that the level can be broken.
@@ -122,7 +151,7 @@ function Opening({ state: { level, challenge, mayBeUnbreakable } }: LevelProps) 
       )}
       {mayBeUnbreakable && <p>{describeUnbreakableLevel()}</p>}
       {isNewPlayer && (
-        <p class="welcome">
+        <p>
           New to Raft? <a href="#guide">See how it works, in six moves.</a>
         </p>
       )}

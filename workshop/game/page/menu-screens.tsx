@@ -19,14 +19,16 @@ function Menu() {
 
   return (
     <GameFrame title="Break Raft" above={score} hasLinkToLevels={false}>
-      <p>
-        Raft is a set of rules that keeps data safe on several servers. In each level, one rule is missing. Show what
-        that costs.
-      </p>
-      <div class="moves">
-        <a class="button next" href={`#${target}`}>
-          {label}
-        </a>
+      <div class="opening">
+        <p>
+          Raft is a set of rules that keeps data safe on several servers. In each level, one rule is missing. Show what
+          that costs.
+        </p>
+        <div class="moves">
+          <a class="button next" href={`#${target}`}>
+            {label}
+          </a>
+        </div>
       </div>
       <ul class="levels">
         <li>
@@ -37,9 +39,11 @@ function Menu() {
           </a>
         </li>
       </ul>
-      {levelGroups.map((group) => (
-        <LevelList key={group.title} group={group} />
-      ))}
+      <div class="groups">
+        {levelGroups.map((group) => (
+          <LevelList key={group.title} group={group} />
+        ))}
+      </div>
       {won.length > 0 && (
         <div class="moves">
           <a class="button" href="#end">
@@ -63,14 +67,14 @@ function suggestedScreen(): { readonly target: string; readonly label: string } 
 
 function LevelList({ group }: { readonly group: LevelGroup }) {
   return (
-    <>
+    <section>
       <h2>{group.title}</h2>
       <ul class="levels">
         {group.levels.map((level) => (
           <LevelItem key={level.id} level={level} />
         ))}
       </ul>
-    </>
+    </section>
   )
 }
 
@@ -96,28 +100,34 @@ function Ending() {
 
   return (
     <GameFrame title={endScreen.title}>
-      <Score wins={won.length} />
-      <p>
-        Most of Raft rests on one fact: <b>any two majorities have a server in common.</b> The rules make sure that this
-        server knows enough, remembers it, and is listened to.
-      </p>
-      <p>
-        Each flaw in this game is a line or two of code, and does no harm until messages arrive in just the wrong order.
-        So how would you know that a Raft of your own has none? This game belongs to a free course in which you build
-        Raft, and find that out.
-      </p>
-      <p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
-      <div class="moves">
-        <a class="button next" href="../docs/learn/introduction.html">
-          Read “Raft in twenty minutes”
-        </a>
-        <BuildIt />
+      <div class="ending">
+        <div>
+          <Score wins={won.length} />
+          <p>
+            Most of Raft rests on one fact: <b>any two majorities have a server in common.</b> The rules make sure that
+            this server knows enough, remembers it, and is listened to.
+          </p>
+          <p>
+            Each flaw in this game is a line or two of code, and does no harm until messages arrive in just the wrong
+            order. So how would you know that a Raft of your own has none? This game belongs to a free course in which
+            you build Raft, and find that out.
+          </p>
+          <p>For the course, you need a computer and some programming. Its introduction needs neither.</p>
+          <div class="moves">
+            <a class="button next" href="../docs/learn/introduction.html">
+              Read “Raft in twenty minutes”
+            </a>
+            <BuildIt />
+          </div>
+        </div>
+        <div>
+          {won.length > 0 && <h2>Your rules</h2>}
+          {won.map((level) => (
+            <LearnedRule key={level.id} level={level} />
+          ))}
+          {open.length > 0 && <LevelList group={{ title: "Still to play", levels: open }} />}
+        </div>
       </div>
-      {won.length > 0 && <h2>Your rules</h2>}
-      {won.map((level) => (
-        <LearnedRule key={level.id} level={level} />
-      ))}
-      {open.length > 0 && <LevelList group={{ title: "Still to play", levels: open }} />}
     </GameFrame>
   )
 }

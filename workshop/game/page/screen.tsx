@@ -30,7 +30,7 @@ export const PageContext = createContext<Page>({ act: () => undefined, message: 
 
 export const useAct = (): Page["act"] => useContext(PageContext).act
 
-interface GameFrameProps extends Omit<FrameProps, "navigation" | "head" | "message"> {
+interface GameFrameProps extends Omit<FrameProps, "layout" | "navigation" | "head" | "message"> {
   readonly title: string
   /** The small line over the title. */
   readonly above?: string
@@ -50,7 +50,9 @@ export function GameFrame({ title, above = "Break Raft", hasLinkToLevels = true,
       <Glossary />
     </>
   )
-  return <Frame navigation={<SiteNavigation current="Game" />} head={head} message={message} {...regions} />
+  const navigation = <SiteNavigation current="Game" />
+
+  return <Frame layout="controls-beside" navigation={navigation} head={head} message={message} {...regions} />
 }
 
 interface ActionButtonProps {

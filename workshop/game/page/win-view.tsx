@@ -1,4 +1,5 @@
 /** What a level shows once it is won: first the harm, then the same moves on real Raft, and on the student's. */
+import type { ComponentChildren } from "preact"
 import type { Harm } from "../harm.ts"
 import { fewestMovesOf, type Level, type TaughtRule } from "../level.ts"
 import { levels, numberOf } from "../levels/index.ts"
@@ -23,8 +24,9 @@ function Unbreakable({ state: { level, claim, isOwn } }: LevelProps) {
 
   return (
     <>
-      <h2>It cannot be broken.{hasStar && " ★"}</h2>
-      <p>{reply}</p>
+      <Outcome isOwn={isOwn} heading="It cannot be broken." score={hasStar ? "★ at the first try" : null}>
+        {reply}
+      </Outcome>
       <p class="rule">{level.victory}</p>
     </>
   )
@@ -35,18 +37,46 @@ function Broken({ state: { level, moves, isOwn }, harm }: LevelProps & { readonl
 
   return (
     <>
-      {isOwn ? (
-        <h2>
-          You broke it. <small>{describeScore(level, moves.length)}</small>
-        </h2>
-      ) : (
-        <h2>Their solution</h2>
-      )}
-      <p>
+      <Outcome
+        isOwn={isOwn}
+        heading={isOwn ? "You broke it." : "Their solution"}
+        score={describeScore(level, moves.length)}
+      >
         <b>{harm.sentence}</b> {isFirstWithThisGoal && consequences[level.goal]}
-      </p>
+      </Outcome>
       <p class="rule">{level.victory}</p>
     </>
+  )
+}
+
+interface OutcomeProps {
+  /** Only the player's own win is marked as a success, and not one that came with a link. */
+  readonly isOwn: boolean
+  readonly heading: string
+  readonly score: string | null
+  readonly children: ComponentChildren
+}
+
+function Outcome({ isOwn, heading, score, children }: OutcomeProps) {
+  if (!isOwn) {
+    return (
+      <>
+        <h2>{heading}</h2>
+        <p>{children}</p>
+      </>
+    )
+  }
+
+  return (
+    <div class="success">
+      <svg viewBox="0 0 24 24" aria-hidden="true">
+        <path d="M7 12.5l3.5 3.5l6.5-7.5" />
+      </svg>
+      <h2>
+        {heading} <small>{score}</small>
+      </h2>
+      <p>{children}</p>
+    </div>
   )
 }
 
@@ -151,7 +181,7 @@ export function WinActions({ state }: LevelProps) {
   const canTryYours = project !== undefined && hasOwnCodeFor(project) && replay?.on !== "yours"
 
   return (
-    <div class={replay ? "moves" : "moves delayed"}>
+    <div class={replay ? "moves after-win" : "moves after-win delayed"}>
       <WhereToBegin project={project} />
       <BuildIt project={project} />
       {canTryYours && (

@@ -3,6 +3,11 @@ import type { ComponentChildren } from "preact"
 import { useLayoutEffect } from "preact/hooks"
 
 export interface FrameProps {
+  /**
+   * Where a wide screen has the controls. By default they are below the board. The game has them beside it, and brings
+   * its own styles for that.
+   */
+  readonly layout?: "controls-below" | "controls-beside"
   /** The site's header. A page that is served without the book has none. */
   readonly navigation?: ComponentChildren
   /** The page's title, and the buttons beside it. */
@@ -14,7 +19,7 @@ export interface FrameProps {
   readonly board?: ComponentChildren
   /**
    * How many rows the board has, counting those for messages. On a wide screen, a board with more of them is drawn
-   * smaller, so that its buttons stay in sight.
+   * smaller, so that it fits the window with its buttons.
    */
   readonly rows?: number
   readonly controls?: ComponentChildren
@@ -25,6 +30,7 @@ export interface FrameProps {
 }
 
 export function Frame({
+  layout = "controls-below",
   navigation,
   head,
   message,
@@ -43,7 +49,7 @@ export function Frame({
         {navigation}
         <div id="head">{head}</div>
       </header>
-      <main style={{ "--rows": rows }}>
+      <main class={layout} style={{ "--rows": rows }}>
         <div id="message" role="alert">
           {message !== null && <p class="bad">{message}</p>}
         </div>
@@ -97,9 +103,6 @@ export function uncoverNarration(): void {
   const narration = boundsOf("#narration")
   const controls = boundsOf("#controls")
   if (!board || !narration || !controls) return
-
-  const isSideBySide = narration.left >= controls.right
-  if (isSideBySide) return
 
   const coveredHeight = narration.bottom - controls.top
   const distance = Math.min(coveredHeight, board.top)
