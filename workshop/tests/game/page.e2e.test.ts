@@ -21,6 +21,7 @@ import {
   outOfSightScript,
   phone,
 } from "../helpers/browser.ts"
+import { frontPage, recordFlightsScript, smallestLabelScript } from "./page-scripts.ts"
 
 let browser: Browser
 let files: Files
@@ -29,6 +30,7 @@ beforeAll(async () => {
   const game = await gameFiles({ isStaticSite: true })
   const site = new Map(await staticLabFiles())
   for (const [name, file] of game) site.set(`lab/${name}`, file)
+  site.set("front.html", frontPage)
   files = site
 
   if (hasBrowser) browser = await launchBrowser()
@@ -85,10 +87,13 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
       const rightClaim = claims?.find(({ isRight }) => isRight)
       await page.locator("#claim").tap()
       await page.getByRole("button", { name: rightClaim?.reason ?? "" }).tap()
+      await page.locator(".success", { hasText: rightClaim?.reply ?? "" }).waitFor()
       await waitForText(page, victory)
     } else {
       await win(page, id, parseMoves(solution), tapped)
       await waitForText(page, victory)
+      expect(await page.locator(".success h2").count()).toBe(1)
+      expect(await page.locator(".next").count()).toBe(1)
       expect(await page.locator("#board .violated").count()).toBeGreaterThan(0)
       expect(await page.evaluate(outOfSightScript("#board .row, #narration p"))).toEqual([])
 
@@ -109,25 +114,6 @@ browserTest("a newcomer can tap through the guided round and all levels to the e
   await page.getByRole("button", { name: "Now build it" }).tap()
   await waitForText(page, /npm start/)
 })
-
-/**
- * A script for the page. It records each message that travels, the servers that it covers, and the text of the
- * controls.
- */
-const recordFlightsScript = `window.flights = []
-  new MutationObserver(() => {
-    const bubble = document.querySelector(".travels .bubble")
-    if (!bubble) return
-
-    bubble.getAnimations().forEach((animation) => animation.finish())
-    const { top, bottom } = bubble.getBoundingClientRect()
-    const rows = [...document.querySelectorAll("[data-row]")].map((row) => row.getBoundingClientRect())
-    flights.push({
-      label: bubble.closest("svg").ariaLabel,
-      covered: rows.filter((row) => row.top < bottom && row.bottom > top).length,
-      controls: document.getElementById("controls").innerText,
-    })
-  }).observe(document.getElementById("board"), { childList: true, subtree: true })`
 
 const namesInOrder = (...names: readonly string[]): unknown => expect.stringMatching(names.join("\\b.*\\b"))
 
@@ -230,6 +216,7 @@ browserTest(
     await friend.locator("#reveal").tap()
     await friend.locator("[data-row=n3] .missing").waitFor()
     expect(await friend.evaluate("localStorage.length")).toBe(0)
+    expect(await friend.locator(".success").count()).toBe(0)
 
     await friend.getByRole("link", { name: "Open in the lab" }).tap()
     await waitForText(friend, /does not check the candidate's log/)
@@ -289,6 +276,65 @@ browserTest("the screens are accessible in both themes", async () => {
   await page.locator("#reveal").tap()
   await page.locator("#narration .rule").waitFor()
   await expectAccessible()
+
+  await page.setViewportSize(laptop)
+  await page.locator("#your-turn").tap()
+  await tapMoves(page, "write to n1")
+  await expectAccessible()
+
+  await tapMoves(page, "elect n2 with n3")
+  await page.locator(".success").waitFor()
+  await expectAccessible()
+})
+
+browserTest("a laptop shows moves at once, beside the board and above Undo, and they stay in their place", async () => {
+  const page = await open("#late-post", { viewport: laptop })
+  const placeOf = (selector: string) =>
+    page.evaluate<Record<"top" | "bottom" | "left" | "right", number>>(
+      `document.querySelector("${selector}").getBoundingClientRect().toJSON()`,
+    )
+
+  await page.locator(".move").first().waitFor()
+  await page.evaluate("document.fonts.ready")
+  const moves = await placeOf(".actions")
+
+  expect(moves.left).toBeGreaterThan((await placeOf("#board")).right)
+  expect(moves.bottom).toBeLessThan((await placeOf("#undo")).top)
+
+  await tapMoves(page, "write to n1; n1 copies to n2, hold request; elect n3 with n2")
+  expect(await placeOf(".actions")).toEqual(moves)
+  expect(await page.evaluate(outOfSightScript("#board .row, #narration p, #controls button"))).toEqual([])
+})
+
+browserTest.for([
+  { width: 512, height: 608 },
+  { width: 344, height: 620 },
+])("level 1 is legible and fits in the front page's frame, at $width pixels", async (viewport) => {
+  const page = await openFile(browser, files, "front.html", { viewport })
+  const [game = page.mainFrame()] = page.mainFrame().childFrames()
+
+  await game.locator(".move.next").waitFor()
+  await game.evaluate("document.fonts.ready")
+  const words = (await game.locator("body").innerText()).trim().split(/\s+/)
+  expect(words.length).toBeLessThanOrEqual(55)
+
+  const steps = [
+    { press: "#hint", awaited: ".hint" },
+    { press: "#server-n3", awaited: "#move-elect-n3-with-n2" },
+    { press: "#move-elect-n3-with-n2", awaited: "#move-write-to-n3" },
+    { press: "#undo", awaited: "#move-write-to-n1" },
+    { press: "#move-write-to-n1", awaited: ".flaw" },
+    { press: "#server-n2", awaited: "#move-elect-n2-with-n3" },
+    { press: "#move-elect-n2-with-n3", awaited: ".success" },
+  ]
+  for (const { press, awaited } of steps) {
+    await game.locator(press).click()
+    await game.locator(awaited).waitFor()
+
+    expect(await game.evaluate("document.documentElement.scrollHeight")).toBe(viewport.height)
+    expect(await game.evaluate(outOfSightScript("#board .row, p, button, .button"))).toEqual([])
+    expect(await game.evaluate(smallestLabelScript)).toBeGreaterThanOrEqual(12)
+  }
 })
 
 browserTest.for([phone, laptop])(
