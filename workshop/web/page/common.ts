@@ -30,10 +30,15 @@ function readTheme(): string | null {
   }
 }
 
-export function switchTheme(): void {
+export const systemDarkTheme = matchMedia("(prefers-color-scheme: dark)")
+
+export function isDarkTheme(): boolean {
   const chosen = document.documentElement.style.colorScheme
-  const isDark = chosen === "" ? matchMedia("(prefers-color-scheme: dark)").matches : chosen === "dark"
-  const theme = isDark ? "light" : "dark"
+  return chosen === "" ? systemDarkTheme.matches : chosen === "dark"
+}
+
+export function switchTheme(): void {
+  const theme = isDarkTheme() ? "light" : "dark"
   document.documentElement.style.colorScheme = theme
 
   try {

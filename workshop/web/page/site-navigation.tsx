@@ -1,6 +1,7 @@
 /** The book's header, for the pages that are served beside it. Its styles are in `site-navigation.css`. */
 import { courseTitle, navigationLinks, type NavigationLink, type SiteData } from "../navigation.ts"
-import { isFramed, pageData, switchTheme } from "./common.ts"
+import { isFramed, pageData } from "./common.ts"
+import { ThemeSwitch } from "./theme-switch.tsx"
 
 export function SiteNavigation({ current }: { readonly current: NavigationLink["text"] }) {
   if (isFramed) return null // the page around the frame has it
@@ -21,9 +22,7 @@ export function SiteNavigation({ current }: { readonly current: NavigationLink["
             {text}
           </a>
         ))}
-        <button aria-label="Switch between light and dark" onClick={switchTheme}>
-          <span />
-        </button>
+        <ThemeSwitch />
       </div>
     </nav>
   )
