@@ -78,16 +78,13 @@ export type WorkerReport =
 
 /** The result of one run of a project's tests. */
 export interface Verdict {
-  /** Such as `12 of 40 tests`. */
-  readonly summary: string
-  readonly groups: readonly { readonly id: string; readonly tests: readonly TestStatus[] }[]
+  /** The required tests. */
+  readonly tests: readonly TestStatus[]
   /** The failure to fix next. */
   readonly failure: ShownFailure | undefined
   /** The first test that was stopped by the clock, and so has neither passed nor failed. */
   readonly undecided:
     { readonly id: string; readonly summary: string; readonly location: Location | undefined } | undefined
-  /** The number of the lesson's step that the test to fix next belongs to, if there is such a test. */
-  readonly step: string | undefined
   /** Whether every required test has passed. */
   readonly isDone: boolean
   /** The projects whose required tests have passed on their present files. */
@@ -101,6 +98,8 @@ export interface Verdict {
 export interface TestStatus {
   readonly id: string
   readonly status: "passed" | "failed" | "open"
+  /** The number of the lesson's step after which the test can pass, as the terminal names it. */
+  readonly step: number
 }
 
 export interface ShownFailure {

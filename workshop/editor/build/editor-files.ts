@@ -6,6 +6,7 @@ import { anchorOf } from "../../book/markdown.ts"
 import { cloneCommands } from "../../book/repository.ts"
 import { hashFiles, inFolder, type Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
+import type { SiteData } from "../../web/navigation.ts"
 import { pageFiles } from "../../web/page-files.ts"
 import { gamePath, labPath, lessonStageOf, pageOfDocument } from "../projects.ts"
 import type { Texts } from "../protocol.ts"
@@ -21,7 +22,7 @@ export interface Heading {
 export type WorkerFile = "worker.js" | "suites.js" | "esbuild.wasm" | "types-worker.js"
 
 /** The data embedded in the editor's page. */
-export interface EditorData {
+export interface EditorData extends SiteData {
   /** The source files as they are shipped: those of the projects, and the lessons' examples. */
   readonly skeletons: Texts
   /** The headings of each page, so that a message about a line of a lesson can lead to its section. */
@@ -51,7 +52,7 @@ const editorPage = {
   description: "Implement the Raft consensus algorithm step by step, with tests and a fuzzer, and nothing to install.",
   folder: join(root, "workshop/editor/page"),
   stylesheet: "editor.css",
-  moreStylesheets: ["layout.css", "code/code.css", "views/results.css"],
+  moreStylesheets: ["layout.css", "code/code.css", "views/results.css", "views/success.css"],
   hasFrame: false,
   runsStudentCode: true,
 }
@@ -74,6 +75,7 @@ export async function editorFiles({ isInClone }: Pick<EditorData, "isInClone">):
     sizes: Object.fromEntries([...workers].map(([name, content]) => [name, Buffer.byteLength(content)])),
     framedPages: [labPath, gamePath, ...lessons],
     lessonStyles: readText(join(editorPage.folder, "lesson.css")),
+    hasEditor: true,
     isInClone,
     cloneCommands: cloneCommands(),
   }

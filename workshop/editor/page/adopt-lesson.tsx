@@ -22,6 +22,7 @@ export function adoptLesson(page: Document, session: EditorSession): void {
 
   page.head.append(Object.assign(page.createElement("style"), { textContent: data.lessonStyles }))
   replaceEditorLink(page)
+  updateFirstTask(page, session)
 
   for (const block of content.querySelectorAll(".terminal")) adoptCommandBlock(block, session)
   for (const code of content.querySelectorAll(":not(pre) > code")) adoptInlineCommand(code, session)
@@ -43,13 +44,19 @@ function replaceEditorLink(page: Document): void {
     <>
       {instruction !== undefined && (
         <span class="first-task">
-          <b>Your first task, which step 1 explains:</b> <Prose text={instruction} />
+          <b>Your first task is step 1.</b> <Prose text={instruction} />
         </span>
       )}
       Your code is saved and tested as you type. A button with a ▶ runs one of the course's tools.
     </>,
     link,
   )
+}
+
+/** Somebody who has finished step 1 needs neither its task nor the words on how the editor works. */
+export function updateFirstTask(page: Document, { tests }: EditorSession): void {
+  const stage = lessonStageOf(bookPathOf(page))
+  if (stage) page.querySelector(".editor-link")?.toggleAttribute("hidden", tests.mostDoneIn(stage) > 0)
 }
 
 /** Remembers the section that the student is reading, so that the lesson opens there next time. */

@@ -14,7 +14,7 @@ export function sectionAt({ file, line = 1 }: Location): Heading | undefined {
 
 /** A numbered step of a lesson. `file` and `line` say where it begins. */
 export interface Step extends Required<Location> {
-  readonly number: string
+  readonly number: number
   readonly title: string
 }
 
@@ -29,8 +29,8 @@ export function stepsOf(stage: Stage): readonly Step[] {
 
       // A page that begins in the middle of a lesson opens with what its first step needs.
       const opensPage = i === 1 && number !== "1"
-      return [{ number, title, file, line: opensPage ? 1 : heading.line }]
+      return [{ number: Number(number), title, file, line: opensPage ? 1 : heading.line }]
     }),
   )
-  return steps.toSorted((a, b) => Number(a.number) - Number(b.number))
+  return steps.toSorted((a, b) => a.number - b.number)
 }

@@ -43,8 +43,8 @@ export interface SessionProps {
   readonly session: EditorSession
 }
 
-/** In a window of 1280 by 720 pixels, these leave the code 25 rows of 90 characters. A phone wraps its results. */
-const defaultPercent = { lesson: 40, code: matchMedia("(width < 34rem)").matches ? 55 : 68 }
+/** In a window of 1280 by 720 pixels, these leave the code 23 rows of 90 characters. A phone wraps its results. */
+const defaultPercent = { lesson: 40, code: matchMedia("(width < 34rem)").matches ? 55 : 66 }
 
 const lastProjectPath = ".workshop/last-project"
 export const bookmarkPath = ({ n }: Stage): string => `.workshop/bookmarks/${n}`
@@ -195,6 +195,19 @@ export class EditorSession {
   show(target: Location, anchor = sectionAt(target)?.anchor ?? ""): void {
     if (Object.hasOwn(data.headings, target.file)) this.showPane("lesson", `${pageOfDocument(target.file)}#${anchor}`)
     else this.showCode(target)
+  }
+
+  /** Takes the lesson to the student's step. If they have just finished the one before, the cursor comes along. */
+  goToStep(): void {
+    const step = this.tests.stepIn(this.state.stage)
+    const failure = this.tests.news && this.tests.state.verdict?.failure
+
+    this.tests.dismissNews()
+    if (step) this.show(step)
+
+    // Only a function that is not written yet is certainly where the step's work begins. The line must be current.
+    const isPlaceKnown = failure?.failure.kind === "not-written" && !this.tests.isOutdated
+    if (isPlaceKnown && this.canShow(failure.location)) this.set({ shown: { ...failure.location }, jumps: [] })
   }
 
   jump(from: Position, definition: Position): void {

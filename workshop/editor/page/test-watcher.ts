@@ -9,6 +9,7 @@ import type { TypeProblem } from "../../test-runner/compile/type-problems.ts"
 import { messageOf } from "../../web/page/common.ts"
 import { firstStage, isEditable, stageOfFile } from "../projects.ts"
 import type { Printed, ShownFailure, Texts, Verdict } from "../protocol.ts"
+import { countStepsDone, newsIfTrue, progressAfter, type News, type StepProgress } from "../steps-done.ts"
 import { stepsOf, type Step } from "./data.ts"
 import { runMarker } from "./run-marker.ts"
 import type { TaskRunner } from "./task-runner.ts"
@@ -39,6 +40,9 @@ interface TestsState {
   readonly status: CodeStatus
   /** The latest verdict about code that loads. */
   readonly verdict: Verdict | undefined
+  /** How many of the lesson's steps are done according to that verdict. */
+  readonly stepsDone: number
+  readonly news: News | undefined
   /** The changed files that the verdict is about. */
   readonly testedCode: Texts | undefined
   readonly typeProblems: readonly TypeProblem[]
@@ -48,7 +52,15 @@ interface TestsState {
   readonly doneProjects: readonly number[]
 }
 
-const noResults = { verdict: undefined, testedCode: undefined, typeProblems: [], printed: [], openHints: [] }
+const noResults = {
+  verdict: undefined,
+  stepsDone: 0,
+  news: undefined,
+  testedCode: undefined,
+  typeProblems: [],
+  printed: [],
+  openHints: [],
+}
 
 /** How long the student must pause before the tests run. */
 const pauseMs = 400
@@ -58,6 +70,7 @@ const crashedLastTime =
   "This page closed while the tests were running, perhaps because your code used up all the memory. Your work is saved. The tests will run again when you change it."
 
 const stepPath = ({ n }: Stage): string => `.workshop/steps/${n}`
+const mostDonePath = ({ n }: Stage): string => `.workshop/most-steps-done/${n}`
 
 export class TestWatcher {
   state: TestsState = { ...noResults, status: { kind: "changed" }, doneProjects: [] }
@@ -97,7 +110,21 @@ export class TestWatcher {
    */
   stepIn(stage: Stage): Step | undefined {
     const steps = stepsOf(stage)
-    return steps.find(({ number }) => number === this.#work.text(stepPath(stage))) ?? steps[0]
+    return steps.find(({ number }) => String(number) === this.#work.text(stepPath(stage))) ?? steps[0]
+  }
+
+  /** The most steps that have ever been done in a project. It is stored, so that a reload makes none of them news. */
+  mostDoneIn(stage: Stage): number {
+    return Number(this.#work.text(mostDonePath(stage)) ?? 0)
+  }
+
+  /** The steps that the student has just finished, until they move on. */
+  get news(): News | undefined {
+    return newsIfTrue(this.state.news, this.state.stepsDone)
+  }
+
+  dismissNews(): void {
+    this.#set({ news: undefined })
   }
 
   /** Starts over with another project. */
@@ -181,16 +208,30 @@ export class TestWatcher {
   #accept(verdict: Verdict, testedCode: Texts): void {
     const { failure, doneProjects, printed } = verdict
     if (failure?.doesNotLoad) {
-      this.#set({ status: toLoadError(failure), ...(printed.length > 0 && { printed }) })
+      this.#set({ status: toLoadError(failure), news: undefined, ...(printed.length > 0 && { printed }) })
       return
     }
 
+    const stepCount = stepsOf(this.#stage).length
+    const stepsDone = countStepsDone(verdict.tests, stepCount)
+    const { mostDone, news } = this.#progressAfter(verdict, stepsDone, testedCode)
+
     // A lesson's last step may have no tests of its own, so that is where one reads on when they all pass.
-    const step = verdict.isDone ? stepsOf(this.#stage).at(-1)?.number : verdict.step
-    if (step !== undefined) this.#work.write(stepPath(this.#stage), step)
+    this.#work.write(stepPath(this.#stage), String(Math.min(stepsDone + 1, stepCount)))
+    this.#work.write(mostDonePath(this.#stage), String(mostDone))
 
     const openHints = this.state.openHints.filter((hint) => isStillOfUse(hint, verdict))
-    this.#set({ status: { kind: "tested" }, verdict, testedCode, doneProjects, printed, openHints })
+    this.#set({ status: { kind: "tested" }, verdict, stepsDone, news, testedCode, doneProjects, printed, openHints })
+  }
+
+  #progressAfter({ tests, failure }: Verdict, stepsDone: number, testedCode: Texts): StepProgress {
+    // Somebody who has reset all of a project's files begins it afresh.
+    const isUntouched = !Object.keys(testedCode).some((path) => stageOfFile(path) === this.#stage)
+    if (isUntouched) return { mostDone: stepsDone, news: undefined }
+
+    const before = { mostDone: this.mostDoneIn(this.#stage), news: this.state.news }
+    const results = JSON.stringify([tests, failure?.failure.summary])
+    return progressAfter(before, stepsDone, results)
   }
 
   /** Adds the project's type errors to the verdict, unless that is out of date. */
@@ -225,7 +266,7 @@ function toLoadError({ failure, location }: ShownFailure): CodeError {
 }
 
 /** A hint stays open while an unfinished change makes an earlier test fail, and if it helps with the next test too. */
-function isStillOfUse({ test, title }: OpenHint, { groups, failure }: Verdict): boolean {
-  const isOpen = groups.flatMap(({ tests }) => tests).some(({ id, status }) => id === test && status !== "passed")
+function isStillOfUse({ test, title }: OpenHint, { tests, failure }: Verdict): boolean {
+  const isOpen = tests.some(({ id, status }) => id === test && status !== "passed")
   return isOpen || failure?.hints.some((hint) => hint.title === title) === true
 }

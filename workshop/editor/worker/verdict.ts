@@ -1,12 +1,11 @@
 /** Turns a run of the tests into the data that the page shows. The terminal's own functions make every choice. */
 import type { Spoilers } from "../../cli/commands/learn/spoilers.ts"
 import { evidenceOf } from "../../cli/report/evidence.ts"
-import { inGroups } from "../../cli/report/list.ts"
-import { formatSummary, hasRunForLab } from "../../cli/report/report.ts"
+import { hasRunForLab } from "../../cli/report/report.ts"
 import type { RunRecord } from "../../test-runner/run-record.ts"
 import { describeFindings, firstFailure } from "../../cli/report/summary.ts"
 import { firstRuleOfStep, hintsFor } from "../../course/page-order.ts"
-import { groupOf, isOptional } from "../../course/required.ts"
+import { isOptional } from "../../course/required.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
 import { prefer } from "../../lib/prefer.ts"
 import { functionsRunIn } from "../../test-runner/diagnosis/functions-run.ts"
@@ -29,18 +28,18 @@ export function verdictOf(record: RunRecord, spoilers: Spoilers, whoseCode: read
   const { outcome, tests, decided } = record
   const first = firstFailure(record)
 
-  const required = tests.filter((test) => !isOptional(readSpec(outcome.stage), test))
-  const groups = inGroups(required).map((group) => ({
-    id: groupOf(group[0] ?? { id: "" }),
-    tests: group.map((test) => statusOf(test, decided.get(test.id))),
+  const spec = readSpec(outcome.stage)
+  const required = tests.filter((test) => !isOptional(spec, test))
+  const statuses = required.map((test) => ({
+    id: test.id,
+    status: statusOf(decided.get(test.id)),
+    step: Number(firstRuleOfStep(spec, test)?.numberedStep ?? 1),
   }))
 
   return {
-    summary: formatSummary(outcome),
-    groups,
+    tests: statuses,
     failure: first && !isUndecided(first.failure) ? describeFailure(record, first, spoilers) : undefined,
     undecided: firstUndecided(record),
-    step: first && firstRuleOfStep(readSpec(outcome.stage), first)?.numberedStep,
     isDone: passes(outcome),
     doneProjects: editorStages.filter(isDone).map(({ n }) => n),
     notes: [...whoseCode, ...describeFindings(record)],
@@ -58,9 +57,9 @@ function printedByTest({ tests, printed, isSpoiler }: RunRecord, first: TestInfo
   })
 }
 
-function statusOf({ id }: TestInfo, result: TestOutcome | undefined): TestStatus {
-  if (result && !result.failure) return { id, status: "passed" }
-  return { id, status: result && isWrong(result) ? "failed" : "open" }
+function statusOf(result: TestOutcome | undefined): TestStatus["status"] {
+  if (result && !result.failure) return "passed"
+  return result && isWrong(result) ? "failed" : "open"
 }
 
 /**

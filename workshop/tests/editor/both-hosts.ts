@@ -87,11 +87,11 @@ export async function verdictInBrowser(
   work: Texts,
 ): Promise<ComparedVerdict> {
   const request: Request = { id: 1, task: { kind: "watch", project: stage.n }, files: work }
-  const { isDone, groups, failure: first } = await page.evaluate<Verdict>(askWorkerScript(workerFolder, request))
+  const { isDone, tests, failure: first } = await page.evaluate<Verdict>(askWorkerScript(workerFolder, request))
 
   return {
     isDone,
-    statuses: Object.fromEntries(groups.flatMap(({ tests }) => tests).map(({ id, status }) => [id, status])),
+    statuses: Object.fromEntries(tests.map(({ id, status }) => [id, status])),
     firstFailure: first && {
       id: first.id,
       rules: first.rules.map(({ number }) => number),

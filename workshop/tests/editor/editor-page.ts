@@ -73,12 +73,17 @@ export class EditorPage {
   /** Waits for the verdict, and returns whether it calls the project done. */
   async isDone(): Promise<boolean> {
     await this.verdict()
-    return await this.page.locator("#tests h2.good").isVisible()
+    return await this.page.locator("#tests h2.good", { hasText: "Project" }).isVisible()
   }
 
   /** Waits until the page has found a reason not to test the code, and returns it. */
   async errorLine(): Promise<string> {
     return await this.page.locator(".error-line").innerText()
+  }
+
+  /** What the circles above the results say. */
+  async progress(): Promise<string | null> {
+    return await this.page.locator(".step-circles").getAttribute("aria-label")
   }
 
   /** What the bar above the lesson says. */
@@ -89,7 +94,11 @@ export class EditorPage {
   /** Clicks the bar above the lesson, and waits until this heading is right below it. */
   async goToStep(heading: string): Promise<void> {
     await this.page.locator("#step button").click()
+    await this.waitForHeading(heading)
+  }
 
+  /** Waits until this heading of the lesson is right below the bar. */
+  async waitForHeading(heading: string): Promise<void> {
     const bar = (await this.page.locator("#step").boundingBox()) ?? expect.fail("the bar is hidden")
     const distanceFromBar = async () => Math.abs((await this.positionOf(heading)) - bar.y)
     await expect.poll(distanceFromBar, { timeout: hangTimeoutMs }).toBeLessThan(barAndMarginPixels)

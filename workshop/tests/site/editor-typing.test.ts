@@ -71,7 +71,7 @@ async function readTranslatedConsole(editor: EditorPage): Promise<void> {
 
   await editor.write(`console.log("loaded")\n${withLine("console.table(log.base)")}`)
   expect(await editor.isDone()).toBe(true)
-  expect(await editor.page.locator("#tests .progress").innerText()).not.toMatch(/^0 of/)
+  expect(await editor.page.locator(".progress").innerText()).not.toMatch(/^0 of/)
 
   await editor.press(/^Console [\d,]+/)
   expect(await editor.page.locator("#console").innerText()).toMatch(/^Test 4a\.1[^]*{ index: 0, term: 0 }/)

@@ -9,7 +9,7 @@ import { countedCopies } from "../../web/board/highlights.ts"
 import { EditorPage, withhold } from "../editor/editor-page.ts"
 import { atExperiment, finishedLog, logFile, withLine } from "../editor/student-work.ts"
 import { siteWithVisitors } from "../editor/visitors.ts"
-import { browserTest, outOfSightScript, phone } from "../helpers/browser.ts"
+import { accessibilityProblems, browserTest, outOfSightScript, phone } from "../helpers/browser.ts"
 import { SharedClone } from "../helpers/clone.ts"
 import { studentFile, writtenByStudent } from "../helpers/student-work.ts"
 import { inOrder, lineNumberOf } from "../helpers/text.ts"
@@ -37,7 +37,8 @@ browserTest("a visitor goes from the front page to a finished project, and needs
   await page.locator(".editor-link a:visible").click()
 
   const editor = new EditorPage(page)
-  expect(await editor.verdict()).toMatch(/^0 of \d+[^]*4a\.1[^]*lastIndex[^]*rule 1/)
+  expect(await editor.verdict()).toMatch(/4a\.1[^]*lastIndex[^]*rule 1/)
+  expect(await editor.progress()).toBe("0 of 7 steps done")
   await editor.waitUntilLoaded()
   await page.context().setOffline(true)
   await expectFirstTaskInSight(editor, /write lastIndex and lastTerm.*entry\.$/)
@@ -45,11 +46,24 @@ browserTest("a visitor goes from the front page to a finished project, and needs
   await editor.goToStep("Step 1")
   const readingAt = await editor.positionOf("Step 1")
 
+  // Success is shown only while it is true, and moves neither the focus nor the lesson.
+  await editor.write(firstAttempt)
+  expect(await editor.verdict()).toMatch(/^Steps 1 to 4 are done/)
+  await page.getByRole("status").getByText("Steps 1 to 4 are done").waitFor({ state: "attached" })
+  expect(await page.locator(".cm-content:focus").count()).toBe(1)
+  expect(await editor.frame("The lesson").locator(".first-task").isVisible()).toBe(false)
+  expect(await editor.step()).toContain("Step 5 of 7")
+  expect(await editor.positionOf("Step 1")).toBeCloseTo(readingAt, -1)
+
+  await editor.write(withLine("return 0", firstAttempt))
+  expect(await editor.verdict()).not.toContain("done")
+  expect(await editor.progress()).toBe("0 of 7 steps done")
+
   // The rule stays hidden until the student says that they have done the experiment.
   await editor.write(firstAttempt)
-  expect(await editor.verdict()).not.toMatch(/rule \d/)
-  expect(await editor.step()).toContain("Step 5 of 7")
-  expect(await editor.positionOf("Step 1")).toBe(readingAt)
+  await editor.press("Go on to step 5")
+  await editor.waitForHeading("Step 5")
+  expect(await editor.verdict()).not.toMatch(/rule \d|are done/)
   expect(await editor.runCommand("Run search")).toContain(countedCopies)
   expect(await editor.output()).toMatch(/^✘ (?![^]*npx)/)
   expect(await page.evaluate(outOfSightScript("#output :is(.heading, .problem)"))).toEqual([])
@@ -75,13 +89,18 @@ browserTest("a visitor goes from the front page to a finished project, and needs
 
   await editor.write(finishedLog)
   expect(await editor.isDone()).toBe(true)
+  expect(await editor.progress()).toBe("7 of 7 steps done")
   await editor
     .frame("The lab")
     .locator(".verdict-card.good", { hasText: /n3.*project 4/ })
     .waitFor()
 
   await editor.press("Lesson")
-  expect(await editor.step()).toMatch(/passed[^]*Step 7 of 7/)
+  expect(await editor.step()).toContain("Step 7 of 7")
+
+  await page.getByRole("switch", { checked: false }).click()
+  await page.getByRole("switch", { checked: true }).waitFor()
+  await editor.frame("The lesson").locator("html.dark").waitFor()
 
   const level = findLevel("late-post")
   await editor.frame("The lesson").getByRole("button", { name: "Game: late post" }).click()
@@ -108,7 +127,14 @@ browserTest("on a phone, the step leads to another page, and outlasts broken cod
 
   await editor.press("Code")
   await editor.write(studentFile("projects/03-planning/node.ts"))
-  expect(await editor.verdict()).toContain("3b.1")
+  expect(await editor.verdict()).toMatch(/^Step 1 is done/)
+  expect(await editor.page.evaluate(outOfSightScript(".success"))).toEqual([])
+  expect(await accessibilityProblems(editor.page)).toEqual([])
+
+  // A success is news only once.
+  await editor.page.reload()
+  await editor.press("Code")
+  expect(await editor.verdict()).toMatch(/^Next: 3b\.1/)
 
   await editor.write("if (")
   await editor.errorLine()
@@ -131,6 +157,7 @@ browserTest(
     await editor.frame("The lesson").locator(".needs-terminal:visible").first().waitFor()
 
     await editor.press("Tests")
+    await editor.press("Go on to step 6")
     await editor.press("I've done it, so show the test")
     await editor.press("See this test in the lab")
     await editor.frame("The lab").locator(".verdict-card.bad", { hasText: "7f.1" }).waitFor()
@@ -145,6 +172,8 @@ browserTest("a failure that an earlier project causes leads to that project", as
   const work = { ...replication, [logFile]: withLine("if (log.entries.length === 3) return 2") }
   const editor = await EditorPage.open(visitor, `${site}editor/#5`, work)
 
+  await editor.verdict()
+  await editor.page.locator("#step button").click() // the earlier steps are done, which is news
   await editor.press("Find out which project makes it fail")
   expect(await editor.output()).toMatch(inOrder(/✘ project 5/, /✔ project 5/, /✘ project 4/, /4a\.\d/))
 })

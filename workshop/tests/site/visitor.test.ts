@@ -96,7 +96,7 @@ browserTest("each kind of page has a navigation that fits, and loads nothing of 
     ).toEqual([])
 
     await page.getByRole("link", { name: "Editor", exact: true }).click()
-    await page.locator("#editor").waitFor()
+    await page.locator('#editor #site [aria-current="page"]', { hasText: "Editor" }).waitFor()
     await page.close()
   }
 })

@@ -1,7 +1,7 @@
 /** The tabs of a project's files, and the code editor below them. */
 import type { EditorState, StateEffect } from "@codemirror/state"
 import { EditorView } from "@codemirror/view"
-import { useLayoutEffect, useMemo, useRef } from "preact/hooks"
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks"
 import { folder } from "../../../course/stages.ts"
 import { isEditable } from "../../projects.ts"
 import { createFileState, moveCursor, replaceText, startOfLine } from "../code/file-state.ts"
@@ -24,8 +24,14 @@ export function Code({ session }: SessionProps) {
   const nameOf = (path: string): string =>
     path.replace(`${folder("projects", stage)}/`, "").replace(/^(projects|docs)\//, "")
 
+  // Tab indents the code, so somebody who has used that key may need to know the way out.
+  const [hasUsedTab, setHasUsedTab] = useState(false)
+  const onKeyUp = ({ key }: KeyboardEvent): void => {
+    if (key === "Tab") setHasUsedTab(true)
+  }
+
   return (
-    <section id="code" aria-label="Code">
+    <section id="code" aria-label="Code" data-has-used-tab={hasUsedTab} onKeyUp={onKeyUp}>
       <div class="bar">
         <div class="tabs" translate={false}>
           {files.map((file) => (

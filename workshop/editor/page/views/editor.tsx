@@ -2,9 +2,10 @@
  * Lays out the editor's page: the lesson, the lab or the game on the left, and the code with its results on the right.
  */
 import { titleOf } from "../../../course/stages.ts"
-import { courseTitle } from "../../../web/navigation.ts"
+import { SiteNavigation } from "../../../web/page/site-navigation.tsx"
+import { Prose } from "../../../web/prose.tsx"
 import { editorStage, editorStages } from "../../projects.ts"
-import { data } from "../data.ts"
+import { data, stepsOf } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
 import type { Pane } from "../loading/frames.ts"
 import { Code } from "./code.tsx"
@@ -30,18 +31,23 @@ export function Editor({ session }: SessionProps) {
   return (
     <div id="editor" class={isCodeInFront ? "code-in-front" : "pane-in-front"} onMouseDown={keepFocusInCode}>
       <header>
-        <h1 class="visually-hidden">Write Raft in your browser</h1>
-        <a class="home" href="../" aria-label={courseTitle}>
-          Raft<span> Workshop</span>
-        </a>
-        <ProjectPicker session={session} />
-        <PaneTabs session={session} />
-        <FoldButtons {...columns} />
+        <SiteNavigation current="Editor" />
+        <div id="head">
+          <h1 class="visually-hidden">Write Raft in your browser</h1>
+          <span id="project">
+            <ProjectPicker session={session} />
+          </span>
+          <WorkButtons session={session} />
+        </div>
         <LoadingBar session={session} />
-        <WorkButtons session={session} />
-        <Notices session={session} />
       </header>
+      <Notices session={session} />
       <main {...layoutOf(columns.split)}>
+        <div id="pane-bar" class="bar">
+          <PaneTabs session={session} />
+          {pane === "lesson" && <StepLink session={session} />}
+          <FoldButtons {...columns} />
+        </div>
         <FramesView session={session} />
         <Splitter {...columns} />
         <div id="workbench" {...layoutOf(rows.split)}>
@@ -106,11 +112,32 @@ function PaneTabs({ session }: SessionProps) {
   )
 }
 
+/** The student may be reading when their step changes, so the lesson goes there only if they click. */
+function StepLink({ session }: SessionProps) {
+  const { stage } = session.state
+  const step = session.tests.stepIn(stage)
+  if (!step) return null
+
+  return (
+    <p id="step">
+      <button onClick={() => session.goToStep()}>
+        <span class="lead">You're at </span>
+        <b>
+          Step {step.number} of {stepsOf(stage).length}
+        </b>
+        <span class="title">
+          <Prose text={`: ${step.title}`} />
+        </span>
+      </button>
+    </p>
+  )
+}
+
 function Notices({ session }: SessionProps) {
   const { notice } = session.state
 
   return (
-    <div id="notices">
+    <aside id="notices" aria-label="Notices">
       {data.isInClone && (
         <p>
           This editor keeps its own copy of the projects in your browser. It does not read or change your work in the
@@ -130,6 +157,6 @@ function Notices({ session }: SessionProps) {
           </p>
         )}
       </div>
-    </div>
+    </aside>
   )
 }

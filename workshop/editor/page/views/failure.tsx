@@ -60,12 +60,13 @@ export function Evidence({ session, shown }: FailureProps) {
   const { failure, rules, evidence } = shown
   const typeProblems = session.tests.state.typeProblems.filter((problem) => isRelevantTo(problem, failure))
   const isWrong = failure.kind !== "not-written"
+  const nameOf = (label: string): string => (label === "what" && !isWrong ? "task" : label)
   const mismatchFirst = evidence.toSorted(([a], [b]) => Number(mismatch.includes(b)) - Number(mismatch.includes(a)))
 
   return (
     <dl>
       {mismatchFirst.map(([label, text]) => (
-        <Row key={label} label={label} class={label === "what" && !isWrong ? "" : label}>
+        <Row key={label} label={nameOf(label)} class={nameOf(label)}>
           {sentences.includes(label) && !text.includes("npx ") ? (
             <Prose text={text} />
           ) : (

@@ -7,9 +7,9 @@ export function LoadingBar({ session: { loader } }: SessionProps) {
   if (percent === 100) return null
 
   return (
-    <div id="loading" title={problem}>
+    <div id="loading">
       <progress max={100} value={percent} aria-label="Loading the editor" />
-      <small>{problem === undefined ? `Loading, ${percent} %` : `Loading is stuck at ${percent} %`}</small>
+      {problem !== undefined && <small title={problem}>Loading is stuck at {percent} %</small>}
     </div>
   )
 }

@@ -5,7 +5,8 @@ import type { CodeError } from "../test-watcher.ts"
 import { Console, countLines, printedIn } from "./console.tsx"
 import { describeLine, LocationLink } from "./linked-text.tsx"
 import { Output } from "./output.tsx"
-import { formatSummary, TestResults } from "./test-results.tsx"
+import { describeSuccess, Progress } from "./success.tsx"
+import { TestResults } from "./test-results.tsx"
 
 /** All panels stay in the page, so that each keeps its place while another is shown. */
 export function Results({ session, children }: SessionProps & { readonly children: ComponentChildren }) {
@@ -32,9 +33,13 @@ export function Results({ session, children }: SessionProps & { readonly childre
         <div id="status">
           {session.tests.isOutdated && <span class="out-of-date">Out of date</span>}
           <Status session={session} />
+          <Progress session={session} />
         </div>
         {children}
       </div>
+      <span class="visually-hidden" role="status">
+        {session.tests.news && describeSuccess(session)}
+      </span>
       <div class="panels" data-shown={panel}>
         <TestResults session={session} />
         <Console session={session} />
@@ -45,16 +50,15 @@ export function Results({ session, children }: SessionProps & { readonly childre
 }
 
 function Status({ session }: SessionProps) {
-  const { status, verdict } = session.tests.state
+  const { status } = session.tests.state
 
   switch (status.kind) {
     case "changed":
       return null
     case "tested": {
       const areTestsInView = session.state.panel === "tests" && session.rows.folded !== "second"
-      return (
-        verdict && !areTestsInView && <p class={verdict.isDone ? "good bold" : undefined}>{formatSummary(verdict)}</p>
-      )
+      const success = describeSuccess(session)
+      return success !== undefined && !areTestsInView && <p class="good bold">{success}</p>
     }
     case "running":
       return status.total > 0 && <p>{`Testing, ${status.decided} of ${status.total}`}</p>

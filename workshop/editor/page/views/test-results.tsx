@@ -1,9 +1,7 @@
-/** Shows how far the student has got with a project's tests, and what to do next. */
+/** Shows what has come of a project's tests, and what to do next. */
 import { useLayoutEffect, useRef } from "preact/hooks"
-import { planningStage, replicationStage, titleOf } from "../../../course/stages.ts"
 import { formatLocation } from "../../../lib/location.ts"
 import { Prose } from "../../../web/prose.tsx"
-import { stageAfter } from "../../projects.ts"
 import type { Experiment, Verdict } from "../../protocol.ts"
 import { sectionAt } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
@@ -11,6 +9,7 @@ import { Evidence, FailureHeading } from "./failure.tsx"
 import { OpenHints } from "./hints.tsx"
 import { LinkedText, LocationLink } from "./linked-text.tsx"
 import { BeforeVerdict } from "./loading.tsx"
+import { ProjectDone, StepDone } from "./success.tsx"
 
 export function TestResults({ session }: SessionProps) {
   const { verdict, status, openHints } = session.tests.state
@@ -44,14 +43,15 @@ export function TestResults({ session }: SessionProps) {
 function VerdictView({ session, verdict }: SessionProps & { readonly verdict: Verdict }) {
   const { failure, undecided, isDone, notes } = verdict
   const experiment = failure?.experiment && !session.hasDone(failure.experiment) ? failure.experiment : undefined
-  const shown = isDone || experiment ? undefined : failure
+  const hasSucceeded = isDone || session.tests.news !== undefined
+  const shown = hasSucceeded || experiment ? undefined : failure
 
   return (
     <div class={session.tests.isOutdated ? "verdict outdated" : "verdict"}>
-      <ProgressView {...verdict} />
+      {isDone && <ProjectDone session={session} />}
+      {hasSucceeded && !isDone && <StepDone session={session} isBeforeExperiment={experiment !== undefined} />}
       {undecided && <UndecidedView session={session} {...undecided} />}
-      {isDone && <Done session={session} />}
-      {!isDone && experiment && <ExperimentView session={session} experiment={experiment} />}
+      {!hasSucceeded && experiment && <ExperimentView session={session} experiment={experiment} />}
       {shown && <FailureHeading session={session} shown={shown} />}
       <OpenHints session={session} />
       {shown && <Evidence session={session} shown={shown} />}
@@ -67,38 +67,6 @@ function VerdictView({ session, verdict }: SessionProps & { readonly verdict: Ve
 
 function RunAgain({ session }: SessionProps) {
   return <button onClick={() => void session.tests.run()}>Run the tests again</button>
-}
-
-function ProgressView(verdict: Verdict) {
-  return (
-    <div class="progress">
-      <b role="status">{formatSummary(verdict)}</b>
-      {verdict.groups.map(({ id, tests }) => (
-        <span
-          key={id}
-          class="group"
-          role="img"
-          translate={false}
-          aria-label={describeGroup(id, tests)}
-          title={describeGroup(id, tests)}
-        >
-          {id}
-          {tests.map((test) => (
-            <i key={test.id} class={test.status} />
-          ))}
-        </span>
-      ))}
-    </div>
-  )
-}
-
-export function formatSummary({ summary, isDone }: Verdict): string {
-  return isDone ? "All required tests pass" : summary.replace(/^(\d+ of \d+ tests)(?! pass)/, "$1 pass")
-}
-
-function describeGroup(id: string, tests: Verdict["groups"][number]["tests"]): string {
-  const passed = tests.filter(({ status }) => status === "passed")
-  return `${id}: ${passed.length} of ${tests.length} tests pass`
 }
 
 function UndecidedView({ session, id, summary, location }: SessionProps & NonNullable<Verdict["undecided"]>) {
@@ -136,52 +104,6 @@ function ExperimentView({ session, experiment }: SessionProps & { readonly exper
           Go to the experiment
         </button>
         <button onClick={() => session.markDone(experiment)}>I've done it, so show the test</button>
-      </p>
-    </>
-  )
-}
-
-function Done({ session }: SessionProps) {
-  const { stage } = session.state
-  const next = stageAfter(stage, session.tests.state.doneProjects)
-
-  return (
-    <div class="next-step">
-      <h2 class="good">Project {stage.n} is done</h2>
-      {next === planningStage && (
-        <p>
-          Before the rest of Raft, we suggest a warm-up of about an hour, in which you practise the style that it's
-          written in.
-        </p>
-      )}
-      {next ? (
-        <p class="actions">
-          <button class="next" onClick={() => session.openProject(next)}>
-            Go on to {titleOf(next)}
-          </button>
-          {next === planningStage && (
-            <button onClick={() => session.openProject(replicationStage)}>Skip to project 5</button>
-          )}
-        </p>
-      ) : (
-        <BuiltRaft session={session} />
-      )}
-    </div>
-  )
-}
-
-function BuiltRaft({ session }: SessionProps) {
-  return (
-    <>
-      <p>
-        <b>You have built Raft.</b> In the lab, you can run a cluster on your code and stop its leader. With a terminal,
-        you can run it as real servers, and go on to write the fuzzer, a simulator and a database.
-      </p>
-      <p class="actions">
-        <button class="next" onClick={() => void session.openLab()}>
-          Stop a leader in the lab
-        </button>
-        <button popovertarget="download">Take your work to a clone</button>
       </p>
     </>
   )

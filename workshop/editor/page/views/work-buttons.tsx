@@ -1,5 +1,5 @@
 /** The dialogs with which a student takes their work to a clone, and brings it back. */
-import { messageOf, switchTheme } from "../../../web/page/common.ts"
+import { messageOf } from "../../../web/page/common.ts"
 import { closePanel, Panel } from "../../../web/page/panel.tsx"
 import { archiveName, download, readArchive } from "../archive.ts"
 import { data } from "../data.ts"
@@ -17,9 +17,6 @@ export function WorkButtons({ session }: SessionProps) {
       <a class="button" href="../docs/learn/browser.html" target="_blank">
         Help
       </a>
-      <button class="theme" aria-label="Switch between light and dark" onClick={switchTheme}>
-        ◐
-      </button>
     </div>
   )
 }
