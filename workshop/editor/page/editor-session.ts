@@ -43,7 +43,7 @@ export interface SessionProps {
   readonly session: EditorSession
 }
 
-/** In a window of 1280 by 720 pixels, these leave the code 23 rows of 90 characters. A phone wraps its results. */
+/** In a window of 1280 by 720 pixels, these leave the code 22 rows of 90 characters. A phone wraps its results. */
 const defaultPercent = { lesson: 40, code: matchMedia("(width < 34rem)").matches ? 55 : 66 }
 
 const lastProjectPath = ".workshop/last-project"

@@ -173,7 +173,7 @@ browserTest("a failure that an earlier project causes leads to that project", as
   const editor = await EditorPage.open(visitor, `${site}editor/#5`, work)
 
   await editor.verdict()
-  await editor.page.locator("#step button").click() // the earlier steps are done, which is news
+  await editor.page.locator("#step button").click() // this dismisses the news of any steps that are done
   await editor.press("Find out which project makes it fail")
   expect(await editor.output()).toMatch(inOrder(/✘ project 5/, /✔ project 5/, /✘ project 4/, /4a\.\d/))
 })
