@@ -39,24 +39,29 @@ function replaceEditorLink(page: Document): void {
   if (!link) return
 
   const instruction = data.firstInstructions[bookPathOf(page)]
-  link.replaceChildren()
+  const introduction = Object.assign(page.createElement("div"), { className: "introduction" })
+  link.replaceWith(introduction)
+
   render(
     <>
       {instruction !== undefined && (
-        <span class="first-task">
-          <b>Your first task is step 1.</b> <Prose text={instruction} />
-        </span>
+        <div class="task">
+          <p class="part-label">Your first task, in step 1</p>
+          <p class="first-task">
+            <Prose text={instruction} />
+          </p>
+        </div>
       )}
-      Your code is saved and tested as you type. A button with a ▶ runs one of the course's tools.
+      <small>Your code is saved and tested as you type. A button with a ▶ runs one of the course's tools.</small>
     </>,
-    link,
+    introduction,
   )
 }
 
 /** Somebody who has finished step 1 needs neither its task nor the words on how the editor works. */
 export function updateFirstTask(page: Document, { tests }: EditorSession): void {
   const stage = lessonStageOf(bookPathOf(page))
-  if (stage) page.querySelector(".editor-link")?.toggleAttribute("hidden", tests.mostDoneIn(stage) > 0)
+  if (stage) page.querySelector(".introduction")?.toggleAttribute("hidden", tests.mostDoneIn(stage) > 0)
 }
 
 /** Remembers the section that the student is reading, so that the lesson opens there next time. */
