@@ -84,8 +84,10 @@ function removeOpening({ children }: Token): void {
   const endOfEmphasis = children.findIndex(({ nesting }) => nesting === -1)
   children.splice(0, endOfEmphasis + 1)
 
+  // What follows a colon was not a sentence of its own. Other words stay as they are, since "n2" has no capital.
   const [first] = children
-  if (first) first.content = capitalize(first.content.replace(/^:? /, ""))
+  if (!first) return
+  first.content = first.content.startsWith(": ") ? capitalize(first.content.slice(2)) : first.content.trimStart()
 }
 
 const isComment = (token: Token | undefined): boolean =>

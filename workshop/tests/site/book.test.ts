@@ -281,7 +281,7 @@ browserTest.for(["light", "dark"] as const)(
     const page = await visit("projects/04-the-log/#step-4-store-entries-that-fit", { viewport: laptop, colorScheme })
 
     expect(await page.locator(".task .wrong-code").first().innerText()).toMatch(/^wrong on purpose.*const kept/is)
-    expect(await page.locator(".prediction").first().innerText()).toMatch(/^predict.*Answer$/is)
+    expect(await page.locator(".prediction").last().innerText()).toMatch(/^PREDICT\s+n2 has.*Answer$/s)
     expect(await page.locator(".vp-doc").innerText()).not.toMatch(/Your task\.|Predict\./)
 
     const widths = "[...document.querySelectorAll('.vp-doc > div > *')].map((block) => block.offsetWidth)"
@@ -354,7 +354,7 @@ browserTest("the editor runs its own copy of a project, and says that it leaves 
 
   // The clone has a solution to this project.
   const editor = new EditorPage(page)
-  expect(await editor.verdict()).toMatch(/^0 of \d+/)
+  expect(await editor.verdict()).toMatch(/^Next: 4a\.1 /)
 
   await editor.write("// typed in the browser")
   await editor.verdict()

@@ -145,7 +145,7 @@ async function lookUpTypes(editor: EditorPage): Promise<void> {
 
   // The lessons mention a terminal only where they start real servers.
   const lesson = await page.frameLocator('iframe[name="projects/04-the-log/"]').locator("main").innerText()
-  expect(lesson).toContain("Run it now.")
+  expect(lesson).toContain("Run the fuzzer now.")
   expect(lesson).not.toMatch(/npx |npm |terminal/)
 }
 
