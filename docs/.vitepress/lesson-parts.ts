@@ -4,13 +4,14 @@
  */
 import { taskLabel } from "../../workshop/course/spec.ts"
 import { escape } from "../../workshop/web/escape.ts"
-import { endOfBlock, ownHtml, surround, type State, type Token } from "./tokens.ts"
+import { endOfBlock, ownHtml, replaceInline, surround, type State, type Token } from "./tokens.ts"
 
 export function markLessonParts(state: State): void {
   markNumberedHeadings(state)
   markCards(state)
   markWrongCode(state)
   markQuestions(state)
+  markLogs(state)
 }
 
 /** Sets the "Step 2" of "Step 2: Tell the followers" apart. The outline and the search still get the whole heading. */
@@ -114,6 +115,18 @@ function endOfPrediction(tokens: readonly Token[], start: number): number {
   if (!tokens[next]?.content.startsWith("<details>")) return endOfBlock(tokens, start)
 
   return findAfterStart(({ content }) => content.startsWith("</details>")) + 1
+}
+
+/** A log that is written as its terms, such as "1 1 2". In the book's font, that would be hard to tell from "112". */
+const termsOfLog = /\b(\d(?: \d)+)\b/
+
+function markLogs(state: State): void {
+  replaceInline(state, (child) => {
+    if (child.type !== "text" || !termsOfLog.test(child.content)) return [child]
+
+    const html = escape(child.content).replace(new RegExp(termsOfLog, "g"), '<span class="terms">$1</span>')
+    return [ownHtml(state, html)]
+  })
 }
 
 /** Gives each question under "Discuss" an anchor, to which the search can lead. */

@@ -67,7 +67,7 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
     if (notSearched.test(env.relativePath)) return ""
 
     const html = await markdown.renderAsync(source, env)
-    return env.frontmatter?.["search"] === false ? "" : withQuestionsAsHeadings(html)
+    return env.frontmatter?.["search"] === false ? "" : withQuestionsAsHeadings(html.replaceAll("&quot;", '"'))
   },
   miniSearch: {
     options: { tokenize: splitIntoWords, processTerm: keepKeyword },

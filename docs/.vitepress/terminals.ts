@@ -4,6 +4,12 @@ import { ownHtml, type State } from "./tokens.ts"
 
 const prompt = "$ "
 
+/** The class of a line of output, by its first character. The command colours these lines too. */
+const verdicts = new Map([
+  ["✔", "passed"],
+  ["✘", "failed"],
+])
+
 export function renderTerminals(state: State): void {
   for (const token of state.tokens) {
     const isTerminal = token.type === "fence" && token.info === "console"
@@ -26,7 +32,10 @@ function formatTerminal(text: string): string {
 }
 
 function formatLine(line: string): string {
-  if (!line.startsWith(prompt)) return `<span class="line output vp-copy-ignore">${escape(line)}\n</span>`
+  if (!line.startsWith(prompt)) {
+    const verdict = verdicts.get(line.trimStart().charAt(0)) ?? ""
+    return `<span class="line output vp-copy-ignore ${verdict}">${escape(line)}\n</span>`
+  }
 
   const command = escape(line.slice(prompt.length))
   return `<span class="line command"><span class="prompt vp-copy-ignore">${prompt}</span>${command}\n</span>`

@@ -31,3 +31,10 @@ export function surround(state: State, start: number, end: number, [before, afte
   state.tokens.splice(end, 0, ownHtml(state, `${after}\n`))
   state.tokens.splice(start, 0, ownHtml(state, `${before}\n`))
 }
+
+/** Replaces each inline token by the tokens that `replace` returns for it. */
+export function replaceInline({ tokens }: State, replace: (child: Token) => Token[]): void {
+  for (const token of tokens) {
+    if (token.children) token.children = token.children.flatMap(replace)
+  }
+}

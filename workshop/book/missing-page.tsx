@@ -31,8 +31,9 @@ export function formatMissingPage(): string {
   )
   const body = (
     <main>
+      <b>{courseTitle}</b>
       <h1>This page doesn't exist</h1>
-      <p>It may have moved, or its address may be mistyped. The {courseTitle}'s front page has a search.</p>
+      <p>It may have moved, or its address may be mistyped. The front page has a search.</p>
       <ul>
         {links.map(({ text, path }) => (
           <li key={text}>

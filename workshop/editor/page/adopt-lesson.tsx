@@ -21,7 +21,7 @@ export function adoptLesson(page: Document, session: EditorSession): void {
   content.dataset["adopted"] = "true"
 
   page.head.append(Object.assign(page.createElement("style"), { textContent: data.lessonStyles }))
-  replaceEditorLink(page)
+  replaceEditorLink(page, session)
   updateFirstTask(page, session)
 
   for (const block of content.querySelectorAll(".terminal")) adoptCommandBlock(block, session)
@@ -34,7 +34,7 @@ export function adoptLesson(page: Document, session: EditorSession): void {
 }
 
 /** A lesson opens with its story, so its first instruction is far below. The link's place is right under the title. */
-function replaceEditorLink(page: Document): void {
+function replaceEditorLink(page: Document, session: EditorSession): void {
   const link = page.querySelector(".editor-link")
   if (!link) return
 
@@ -46,10 +46,11 @@ function replaceEditorLink(page: Document): void {
     <>
       {instruction !== undefined && (
         <div class="task">
-          <p class="part-label">Your first task, in step 1</p>
+          <p class="part-label">Your first task</p>
           <p class="first-task">
             <Prose text={instruction} />
           </p>
+          <button onClick={() => session.goToStep()}>Read step 1, which explains it</button>
         </div>
       )}
       <small>Your code is saved and tested as you type. A button with a ▶ runs one of the course's tools.</small>

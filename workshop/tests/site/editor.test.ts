@@ -97,6 +97,8 @@ browserTest("a visitor goes from the front page to a finished project, and needs
 
   await editor.press("Lesson")
   expect(await editor.step()).toContain("Step 7 of 7")
+  await page.locator(".step-circles button").nth(2).click()
+  await editor.waitForHeading("Step 3")
 
   await page.getByRole("switch", { checked: false }).click()
   await page.getByRole("switch", { checked: true }).waitFor()

@@ -121,7 +121,7 @@ function StepLink({ session }: SessionProps) {
   return (
     <p id="step">
       <button onClick={() => session.goToStep()}>
-        <span class="lead">You're at </span>
+        <span class="lead">Go to </span>
         <b>
           Step {step.number} of {stepsOf(stage).length}
         </b>

@@ -22,7 +22,7 @@ function CheckMark() {
   )
 }
 
-/** How many tests pass, and a circle for each step of the lesson, with its number or a check mark. */
+/** How many tests pass, and a circle for each step, with its number or a check mark. Each leads there. */
 export function Progress({ session }: SessionProps) {
   const { verdict, stepsDone } = session.tests.state
   if (!verdict) return null
@@ -34,11 +34,17 @@ export function Progress({ session }: SessionProps) {
   return (
     <div class="progress">
       <span role="status">{`${passed.length} of ${verdict.tests.length} tests pass`}</span>
-      <span class="step-circles" role="img" aria-label={label} title={label}>
-        {steps.map(({ number }) => (
-          <span key={number} data-done={number <= stepsDone} data-current={number === stepsDone + 1}>
-            {number <= stepsDone ? <CheckMark /> : number}
-          </span>
+      <span class="step-circles" role="group" aria-label={label}>
+        {steps.map((step) => (
+          <button
+            key={step.number}
+            title={`Step ${step.number}: ${step.title.replaceAll("`", "")}`}
+            data-done={step.number <= stepsDone}
+            data-current={step.number === stepsDone + 1}
+            onClick={() => session.show(step)}
+          >
+            {step.number <= stepsDone ? <CheckMark /> : step.number}
+          </button>
         ))}
       </span>
     </div>
