@@ -16,13 +16,13 @@ function weightOfPage(address: string): number {
   const history = /CHANGELOG|upgrading|docs\/adr\//
   const lists = /CATALOGUE|docs\/reference\/paper|docs\/teach\/days\//
   const forContributors = /CONTRIBUTING|docs\/contributing\//
-  const forFewReaders = /optional|docs\/(teach|learn\/days|test-your-raft|tla)\/|language-protocol/
+  const forFewReaders = /optional|docs\/(learn\/days|test-your-raft|tla)\/|language-protocol/
   const forBeginners = /glossary|learn\/introduction/
 
   if (history.test(address)) return 0.1
   if (lists.test(address) || forContributors.test(address)) return 0.3
   if (forFewReaders.test(address)) return 0.6
-  return forBeginners.test(address) ? 1.4 : 1
+  return forBeginners.test(address) ? 1.8 : 1
 }
 
 /** "Figure 8" is one word. As two, it would match every page of project 8 that mentions any figure. */
@@ -34,7 +34,7 @@ function splitIntoWords(text: string): string[] {
 function keepKeyword(word: string): string | null {
   const common =
     " a about an and any are as at be been between but by can cannot could d did difference do does doesn don for " +
-    "from had happen happens has have how i if in is isn it its just ll m me mean means much my need needed not " +
+    "from get gets had happen happens has have how i if in is isn it its just ll m me mean means much my need needed not " +
     "of on only or s should so t than that the their then there this to use ve was we were what when where which " +
     "who why will with won work works would you your "
 
@@ -71,6 +71,11 @@ export const searchOptions: DefaultTheme.LocalSearchOptions = {
   },
   miniSearch: {
     options: { tokenize: splitIntoWords, processTerm: keepKeyword },
-    searchOptions: { fuzzy: toleranceFor, boostDocument: weightOfPage, boost: { title: 3, text: 2, titles: 0.5 } },
+    searchOptions: {
+      fuzzy: toleranceFor,
+      boostDocument: weightOfPage,
+      boost: { title: 2, text: 2, titles: 0.5 },
+      weights: { fuzzy: 0.25, prefix: 0.2 },
+    },
   },
 }

@@ -40,7 +40,7 @@ function headingOf(level: Level): { readonly above: string; readonly title: stri
   if (!isOnFrontPage) return { above: `Level ${numberOf(level)} of ${levels.length}`, title: level.title }
 
   const [, goal = level.title] = /^\*(.+?)[:,]?\*/.exec(level.task) ?? []
-  return { above: "Play Break Raft", title: goal }
+  return { above: "Play: you are the network", title: goal }
 }
 
 function Brief({ state: { level } }: LevelProps) {

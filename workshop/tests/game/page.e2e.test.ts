@@ -316,7 +316,7 @@ browserTest.for([
   await game.locator(".move.next").waitFor()
   await game.evaluate("document.fonts.ready")
   const words = (await game.locator("body").innerText()).trim().split(/\s+/)
-  expect(words.length).toBeLessThanOrEqual(55)
+  expect(words.length).toBeLessThanOrEqual(60)
 
   const steps = [
     { press: "#hint", awaited: ".hint" },
