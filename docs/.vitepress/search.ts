@@ -34,9 +34,9 @@ function splitIntoWords(text: string): string[] {
 function keepKeyword(word: string): string | null {
   const common =
     " a about an and any are as at be been between but by can cannot could d did difference do does doesn don for " +
-    "from get gets had happen happens has have how i if in is isn it its just ll m me mean means much my need needed not " +
-    "of on only or s should so t than that the their then there this to use ve was we were what when where which " +
-    "who why will with won work works would you your "
+    "from gets had happen happens has have how i if in is isn it its just ll m me mean means much my need needed " +
+    "not of on only or s should so t than that the their then there this to use ve was we were what when where " +
+    "which who why will with won work works would you your "
 
   const keyword = word.toLowerCase()
   return common.includes(` ${keyword} `) ? null : keyword
