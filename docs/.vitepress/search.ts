@@ -8,8 +8,8 @@ import type { DefaultTheme } from "vitepress"
 const notSearched = /HINTS\.md$|^solutions\/.*\/|^docs\/teach\/slides\//
 
 /**
- * The factor for the score of a page's sections. Some pages mention everything and explain little to a student, and two
- * are written to answer a beginner's questions.
+ * The factor for the score of a page's sections. Some pages mention everything and explain little to a student,
+ * whereas the glossary has the short answer to most of a beginner's questions.
  * @param address  the address of a section, such as `docs/learn/introduction.html#terms`
  */
 function weightOfPage(address: string): number {
@@ -17,12 +17,11 @@ function weightOfPage(address: string): number {
   const lists = /CATALOGUE|docs\/reference\/paper|docs\/teach\/days\//
   const forContributors = /CONTRIBUTING|docs\/contributing\//
   const forFewReaders = /optional|docs\/(learn\/days|test-your-raft|tla)\/|language-protocol/
-  const forBeginners = /glossary|learn\/introduction/
 
   if (history.test(address)) return 0.1
   if (lists.test(address) || forContributors.test(address)) return 0.3
   if (forFewReaders.test(address)) return 0.6
-  return forBeginners.test(address) ? 1.8 : 1
+  return address.includes("glossary") ? 1.8 : 1
 }
 
 /** "Figure 8" is one word. As two, it would match every page of project 8 that mentions any figure. */

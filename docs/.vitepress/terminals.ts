@@ -27,11 +27,11 @@ function formatTerminal(text: string): string {
 
   const button = hasCommands ? '<button class="copy" title="Copy the commands" data-copied="Copied"></button>' : ""
   const label = '<span class="part-label">Terminal</span>'
-  const content = `<pre v-pre tabindex="0"><code>${lines.map(formatLine).join("")}</code></pre>`
+  const content = `<pre v-pre tabindex="0"><code>${lines.map(formatTerminalLine).join("")}</code></pre>`
   return `<div class="terminal language-shell">${button}${label}${content}</div>\n`
 }
 
-function formatLine(line: string): string {
+function formatTerminalLine(line: string): string {
   if (!line.startsWith(prompt)) {
     const verdict = verdicts.get(line.trimStart().charAt(0)) ?? ""
     return `<span class="line output vp-copy-ignore ${verdict}">${escape(line)}\n</span>`

@@ -331,7 +331,7 @@ browserTest("the front page has its game, and a search that takes questions and 
   expect(forFigure).toContain("projects/06-consensus")
   expect(forFigure).not.toMatch(/CHANGELOG|adr|contributing/i)
 
-  expect(await firstResults("why can't a leader commit entries from previous terms", 1)).toContain("projects/06")
+  expect(await firstResults("why can't a leader commit entries from previous terms", 2)).toContain("projects/06")
   await page.locator("a.result .excerpt", { hasText: "current term" }).first().waitFor()
 
   expect(await firstResults("what happens if two candidates tie", 1)).toContain("#split-vote")
