@@ -3,6 +3,7 @@
  * what it is. `docs/contributing/projects.md` lists what an author writes to get each part.
  */
 import { taskLabel } from "../../workshop/course/spec.ts"
+import { capitalize } from "../../workshop/lib/text/capitalize.ts"
 import { escape } from "../../workshop/web/escape.ts"
 import { endOfBlock, ownHtml, replaceInline, surround, type State, type Token } from "./tokens.ts"
 
@@ -43,7 +44,6 @@ function markWrongCode(state: State): void {
   }
 }
 
-const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 const formatLabel = (text: string): string => `<p class="part-label">${capitalize(text)}</p>`
 
 /** A part that begins with a paragraph, and has a frame and a label in the book. */

@@ -3,6 +3,7 @@
  * messages. This code does not know which level is played, so it describes what a flawed Raft really did.
  */
 import type { RaftNode } from "../../projects/03-planning/contract.ts"
+import { capitalize } from "../lib/text/capitalize.ts"
 import { formatList } from "../lib/text/list.ts"
 import { entryAt, majorityOf } from "../raft/scenes/replay.ts"
 import { isYes, type AnyMessage } from "../raft/scenes/scene.ts"
@@ -255,6 +256,5 @@ function formatRequest(message: Extract<AnyMessage, { type: "AppendEntries" }>, 
   const learnsOfCommit = leaderCommit >= prevLogIndex && receiver.commitIndex < prevLogIndex
   if (!hasEntry || !learnsOfCommit) return `Do you have ${name}?`
 
-  const capitalized = name.charAt(0).toUpperCase() + name.slice(1)
-  return `${capitalized} is saved`
+  return `${capitalize(name)} is saved`
 }

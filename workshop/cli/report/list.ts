@@ -119,7 +119,7 @@ function formatLeftForLater(tests: readonly TestOutcome[]): readonly string[] {
   ]
 }
 
-export function inGroups(tests: readonly TestInfo[]): readonly (readonly TestInfo[])[] {
+function inGroups(tests: readonly TestInfo[]): readonly (readonly TestInfo[])[] {
   const groups: TestInfo[][] = []
   for (const test of tests) {
     const last = groups.at(-1)

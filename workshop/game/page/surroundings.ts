@@ -1,8 +1,8 @@
 /** Where the game is being played, as far as that changes more than its styles. */
-import { editor, isFramed } from "../../web/page/common.ts"
+import { isEmbedded } from "../../web/page/common.ts"
 
 /** Whether this is the small game on the site's front page. Its styles are in `front-page.css`. */
-export const isOnFrontPage = isFramed && !editor
+export const isOnFrontPage = isEmbedded
 
 /** Whether the moves are beside the board. The width is that of `wide-screen.css`. */
 export const isWideScreen = (): boolean => matchMedia("(width >= 56rem)").matches

@@ -11,7 +11,10 @@ export const isFramed = self !== top
 /** Set if this page is in one of the editor's frames. "Your Raft" is then the code in that editor. */
 export const editor = surroundingEditor()
 
-document.body.classList.toggle("framed", isFramed && !editor)
+/** Whether this page is in a frame on a page of the book, such as the game on the front page. */
+export const isEmbedded = isFramed && !editor
+
+document.body.classList.toggle("framed", isEmbedded)
 document.body.classList.toggle("in-editor", editor !== undefined)
 
 const themeKey = "vitepress-theme-appearance"

@@ -7,6 +7,7 @@ import { groupOf } from "../../../course/required.ts"
 import { isAvailable } from "../../../course/sealed/kit-commands.ts"
 import { hintsPath, readSpec } from "../../../course/spec.ts"
 import { type Stage, titleOf } from "../../../course/stages.ts"
+import { capitalize } from "../../../lib/text/capitalize.ts"
 import { bold, dim, wrap } from "../../../lib/text/style.ts"
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { isTestOrGroup, rulesTestedBy } from "./named-tests.ts"
@@ -66,7 +67,7 @@ export function nextHint(stage: Stage, failing: FailingTest | "load" | undefined
 
   const forTest = failing ? ` for ${failing.id}` : ""
   const counter = `(hint ${at + 1} of ${fitting.length}${forTest})`
-  const title = bold(hint.title.charAt(0).toUpperCase() + hint.title.slice(1))
+  const title = bold(capitalize(hint.title))
   const paragraphs = hint.body.split(/\n{2,}/).map((paragraph) => wrap(paragraph.replaceAll("\n", " "), 0))
 
   const last = failing ? "There is no other hint for this test." : "That was the last one."

@@ -1,5 +1,6 @@
 /** Hints come one at a time, and only when the student asks, since later hints give more away. */
 import { useLayoutEffect, useRef } from "preact/hooks"
+import { capitalize } from "../../../lib/text/capitalize.ts"
 import { Prose } from "../../../web/prose.tsx"
 import type { ShownFailure } from "../../protocol.ts"
 import type { SessionProps } from "../editor-session.ts"
@@ -51,7 +52,7 @@ function HintView({ session, hint }: SessionProps & { readonly hint: OpenHint })
         Close
       </button>
       <h3>
-        <Prose text={title.charAt(0).toUpperCase() + title.slice(1)} />
+        <Prose text={capitalize(title)} />
         {isForAnotherTest && <small> (a hint for test {hint.test})</small>}
       </h3>
       {body.split(/\n{2,}/).map((paragraph) => (
