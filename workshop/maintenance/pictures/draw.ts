@@ -163,7 +163,7 @@ function keyOf(scene: ReplayedScene, layout: Layout): readonly ((y: number) => s
     group(style, rect(x, y - 11, 16, 12, "box", 3)) + text(x + 22, y, "s grey", words)
 
   const commit = (y: number): string =>
-    sample("grey full", 0, y, "this server knows it is committed") + sample("grey", 254, y, "it does not")
+    sample("grey full", 0, y, "this server knows it is committed") + sample("grey", 264, y, "it does not")
 
   const note = (words: string) => (y: number) => text(0, y, "s grey", words)
 

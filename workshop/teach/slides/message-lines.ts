@@ -6,24 +6,26 @@
  *     n1 -x n3: RequestVote, term 2                 a message that is lost
  *     n2: votes for n1                              a local event
  *     n2 ~> n1: yes                                 a slow message, which left at its sender's first local event
+ *     ! n2 -> n3: yes                               the message or event that does the harm
  *     n2: terms 1 1 3                               its log
  *     n1: leads term 1 | n3: leads term 1           several things in one step
  */
 
-export type FigureEvent =
-  | { readonly kind: "local"; readonly from: string; readonly label: string }
-  | { readonly kind: "message" | "lost" | "slow"; readonly from: string; readonly to: string; readonly label: string }
+export type FigureEvent = { readonly from: string; readonly label: string; readonly doesHarm: boolean } & (
+  { readonly kind: "local" } | { readonly kind: "message" | "lost" | "slow"; readonly to: string }
+)
 
-const eventPattern = /^(?<from>\w+)(?: (?<arrow>->|-x|~>) (?<to>\w+))?: (?<label>.+)$/
+const eventPattern = /^(?<harm>! )?(?<from>\w+)(?: (?<arrow>->|-x|~>) (?<to>\w+))?: (?<label>.+)$/
 
 /** The events of one step. A mistyped one has no server, so it is not drawn, and `npm run tidy` reports it. */
 export const parseStep = (line: string): readonly FigureEvent[] => line.split(" | ").map(parseEvent)
 
 function parseEvent(text: string): FigureEvent {
-  const { from = "", arrow, to, label = text } = eventPattern.exec(text)?.groups ?? {}
-  if (to === undefined) return { kind: "local", from, label }
+  const { harm, from = "", arrow, to, label = text } = eventPattern.exec(text)?.groups ?? {}
+  const event = { from, label, doesHarm: harm !== undefined }
+  if (to === undefined) return { ...event, kind: "local" }
 
-  if (arrow === "-x") return { kind: "lost", from, to, label }
-  if (arrow === "~>") return { kind: "slow", from, to, label }
-  return { kind: "message", from, to, label }
+  if (arrow === "-x") return { ...event, kind: "lost", to }
+  if (arrow === "~>") return { ...event, kind: "slow", to }
+  return { ...event, kind: "message", to }
 }

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import type { Browser, Page } from "playwright-core"
 import { afterAll, beforeAll, expect, test } from "vitest"
 import { slideFiles } from "../../teach/slides/build.tsx"
-import { deckNames, slidesOf } from "../../teach/slides/decks.ts"
+import { deckNames, slidesOf, type Slide } from "../../teach/slides/decks.ts"
 import { filesIn, type Files } from "../../lib/files.ts"
 import { hasBrowser, browserTest, laptop, launchBrowser, openFile } from "../helpers/browser.ts"
 import { makeFolder } from "../helpers/folder.ts"
@@ -56,15 +56,15 @@ const overflowing = `(() => {
 
 /**
  * A script for the page. A figure shrinks when the text leaves it too little room, so this lists the first label that
- * has become too small. The limit for pictures, in pixels, is lower because it applies to their smallest print.
+ * has become smaller than the 26 pixels that can be read from the back row.
  */
 const tooSmall = `(() => {
   function isTooSmall(label) {
     const pixels = label.getScreenCTM().a * parseFloat(getComputedStyle(label).fontSize)
-    return pixels < (label.closest(".pictures") ? 15.5 : 26)
+    return pixels < 26
   }
 
-  const labels = document.querySelectorAll(".screens section.present :is(.pictures text, .messages .step > text)")
+  const labels = document.querySelectorAll(".screens section.present svg text")
   const first = [...labels].find(isTooSmall)
   return first ? ["too small: " + first.textContent] : []
 })()`
@@ -99,17 +99,48 @@ const visibleIn = (selector: string): string => `[...document.querySelectorAll("
     .join(" + "),
 )`
 
-browserTest("a question comes with the last picture, and its answer at the next click", async () => {
-  const page = await openDeck(figure8.deck)
-  await goToSlide(
-    page,
-    slidesOf(figure8.deck).findIndex(({ title }) => title === figure8.title),
-  )
+async function openSlide({ deck, title }: Pick<Slide, "deck" | "title">): Promise<Page> {
+  const index = slidesOf(deck).findIndex((slide) => slide.title === title)
+  expect(index, title).not.toBe(-1)
 
-  for (const expected of ["(a)", "(b)", "(c)", "(d) + question", "n3  + question + answer"]) {
+  const page = await openDeck(deck)
+  await goToSlide(page, index)
+  return page
+}
+
+browserTest("a question comes after the last picture, and its answer at the next click", async () => {
+  const page = await openSlide(figure8)
+
+  for (const expected of ["(a)", "(b)", "(c)", "(d)", "(d) + question", "n3  + question + answer"]) {
     expect(await page.evaluate(visibleIn("section.present"))).toEqual([expected])
     await page.keyboard.press("ArrowRight")
   }
+})
+
+browserTest(
+  "a table shows its first column, fills in a row at each click, and only then has its question",
+  async () => {
+    const page = await openSlide({ deck: "project-10", title: "A message is a promise" })
+    const shown = page.locator("section.present :is(td, .question)").filter({ visible: true })
+
+    for (const expected of [3, 5, 7, 9, 10]) {
+      expect(await shown.count()).toBe(expected)
+      await page.keyboard.press("ArrowRight")
+    }
+  },
+)
+
+browserTest("the message that does the harm stands out, but only once the question is answered", async () => {
+  const page = await openSlide({ deck: "project-8", title: "Seven actions, and two leaders" })
+  const colours = `new Set([...document.querySelectorAll("section.present .arrow")].map((arrow) =>
+    getComputedStyle(arrow).stroke,
+  )).size`
+
+  while (!(await page.locator("section.present .question").isVisible())) await page.keyboard.press("ArrowRight")
+  expect(await page.evaluate(colours)).toBe(1)
+
+  await page.keyboard.press("ArrowRight")
+  expect(await page.evaluate(colours)).toBe(2)
 })
 
 browserTest("a printed talk has all its answers, and a page for each picture", async () => {

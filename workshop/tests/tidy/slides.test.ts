@@ -58,6 +58,15 @@ test("each line of a sequence of messages is valid, and the last one is a state"
   }
 })
 
+test.for([4, 5, 6, 7])("after project %i, a message's fields come with steps from “Raft on one page”", (n) => {
+  const withFields = slidesOf(`project-${n}-after`).filter(({ text }) => text.includes("```fields"))
+  const steps = withFields.flatMap((slide) => shownText(slide).match(/(?<=\*\*)[A-Z][^*]+?(?=[.:]?\*\*)/g) ?? [])
+  const page = read("docs/reference/raft-on-one-page.md")
+
+  expect(steps).not.toEqual([])
+  expect(steps.filter((step) => !page.includes(`**${step}`))).toEqual([])
+})
+
 test("no title is used twice in the talks, and the five days show no slide twice", () => {
   const repeated = (texts: readonly string[]) => texts.filter((text, i) => texts.indexOf(text) !== i)
 
@@ -72,6 +81,10 @@ test("a talk says nothing about the workshop's timetable, since it serves a seme
 
 test("the notes of every slide begin with its minutes", () => {
   expect(locationsOf(slides.filter(({ minutes }) => minutes === 0))).toEqual([])
+})
+
+test.for(talks)("%s takes at most 90 minutes", (talk) => {
+  expect(minutesOf(slidesOf(talk))).toBeLessThanOrEqual(90)
 })
 
 test.for(days)("%s has three hours, each of which begins with a title slide of its own", (day) => {

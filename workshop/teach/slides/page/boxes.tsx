@@ -3,10 +3,12 @@
  *
  *     Events in A give two new states               the step's caption
  *     to visit | B C | from A                       a label, the words in its boxes, and a remark
+ *     its log | terms 1 1 3                         a log that shows only its terms
  *     n1 | A B                                      with a server's name as the label, that server and its log
  */
 import { ServerRow } from "../../../web/board/board.tsx"
 import { columnsFor, labelX } from "../../../web/board/draw-row.ts"
+import { InlineLog, termsIn } from "./logs.tsx"
 
 export function Boxes({ steps }: { readonly steps: readonly string[] }) {
   const figures = steps.map((step) => {
@@ -29,7 +31,8 @@ export function Boxes({ steps }: { readonly steps: readonly string[] }) {
 
 function BoxRow({ line }: { readonly line: string }) {
   const [label = "", content = "", remark = ""] = line.split("|").map((cell) => cell.trim())
-  const boxes = content.match(/\S+/g)?.map((word) => <i>{word}</i>)
+  const terms = termsIn(content)
+  const boxes = terms ? <InlineLog terms={terms} /> : content.match(/\S+/g)?.map((word) => <i>{word}</i>)
 
   return (
     <tr>

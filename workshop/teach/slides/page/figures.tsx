@@ -1,9 +1,10 @@
 /*
- * Draws a slide's figure, which is a paragraph of pictures, or is written as text in a `boxes` or `messages` code
- * block. A figure appears step by step, and one of the same kind in the slide's answer adds further steps.
+ * Draws a slide's figure, which is a paragraph of pictures, or is written as text in a `messages`, `groups`, `boxes` or
+ * `fields` code block. A figure appears step by step, and one of the same kind in the slide's answer adds further steps.
  */
-import { render, type VNode } from "preact"
+import { render, type FunctionComponent, type VNode } from "preact"
 import { Boxes } from "./boxes.tsx"
+import { Groups } from "./groups.tsx"
 import { InlineLog, termsIn } from "./logs.tsx"
 import { Messages } from "./messages.tsx"
 import type { Figure } from "./steps.ts"
@@ -17,7 +18,9 @@ interface Blocks {
 const kinds = [
   { selector: ".pictures", draw: drawPictures },
   { selector: "pre:has(.messages)", draw: drawMessages },
-  { selector: "pre:has(.boxes)", draw: drawBoxes },
+  { selector: "pre:has(.groups)", draw: (blocks: Blocks) => drawParagraphs(Groups, blocks) },
+  { selector: "pre:has(.boxes)", draw: (blocks: Blocks) => drawParagraphs(Boxes, blocks) },
+  { selector: "pre:has(.fields)", draw: drawFields },
 ]
 
 /**
@@ -45,7 +48,10 @@ export function drawFigure(slide: HTMLElement): Figure | undefined {
 }
 
 /** A picture that is flatter than this stands above the text, and any other beside it. */
-const flatAspectRatio = 2.1
+const flatAspectRatio = 2.2
+
+/** A slide cuts off the margin of a picture's card, so that the picture itself can be larger. In SVG units. */
+const cardMargin = { side: 16, top: 16, bottom: 10 }
 
 /** Gives the pictures one view box, so that they appear in the same place and at the same scale. */
 function drawPictures(blocks: Blocks): Figure {
@@ -54,15 +60,15 @@ function drawPictures(blocks: Blocks): Figure {
   const inAnswer = blocks.inAnswer.flatMap(picturesIn)
 
   const pictures = [...untilQuestion, ...inAnswer]
-  const width = Math.max(...pictures.map(({ viewBox }) => viewBox.baseVal.width))
-  const height = Math.max(...pictures.map(({ viewBox }) => viewBox.baseVal.height))
-  for (const picture of pictures) picture.setAttribute("viewBox", `0 0 ${width} ${height}`)
+  const { side, top, bottom } = cardMargin
+  const width = Math.max(...pictures.map(({ viewBox }) => viewBox.baseVal.width)) - 2 * side
+  const height = Math.max(...pictures.map(({ viewBox }) => viewBox.baseVal.height)) - top - bottom
+  for (const picture of pictures) picture.setAttribute("viewBox", `${side} ${top} ${width} ${height}`)
 
-  const aspectRatio = width / height
-  const element = toElement(<div class="pictures" style={{ "--aspect-ratio": aspectRatio }} />)
+  const element = toElement(<div class="pictures" style={{ "--width": `${width}px` }} />)
   element.append(...pictures)
 
-  const isBesideText = aspectRatio <= flatAspectRatio
+  const isBesideText = width / height <= flatAspectRatio
   return { element, steps: { untilQuestion, inAnswer }, isCumulative: false, isBesideText }
 }
 
@@ -77,13 +83,26 @@ function drawMessages({ untilQuestion, inAnswer }: Blocks): Figure {
   return { element, steps: stepsOf(element, answerLines.length), isCumulative: true, isBesideText: false }
 }
 
-function drawBoxes({ untilQuestion, inAnswer }: Blocks): Figure {
-  const paragraphsIn = (block: Element) => block.textContent.trim().split(/\n\s*\n/)
+/** Draws a figure in which each paragraph is a step, and replaces the one before it. */
+function drawParagraphs(
+  Steps: FunctionComponent<{ readonly steps: readonly string[] }>,
+  { untilQuestion, inAnswer }: Blocks,
+): Figure {
   const answerSteps = inAnswer.flatMap(paragraphsIn)
-  const element = toElement(<Boxes steps={[...untilQuestion.flatMap(paragraphsIn), ...answerSteps]} />)
+  const element = toElement(<Steps steps={[...untilQuestion.flatMap(paragraphsIn), ...answerSteps]} />)
 
   return { element, steps: stepsOf(element, answerSteps.length), isCumulative: false, isBesideText: false }
 }
+
+/** Draws a card for each paragraph, which has the name of a message in its first line, and its fields in the others. */
+function drawFields({ untilQuestion }: Blocks): Figure {
+  const cards = untilQuestion.flatMap(paragraphsIn).map((paragraph) => <pre>{paragraph}</pre>)
+  const element = toElement(<div class="fields">{cards}</div>)
+
+  return { element, steps: { untilQuestion: [], inAnswer: [] }, isCumulative: true, isBesideText: true }
+}
+
+const paragraphsIn = (block: Element): readonly string[] => block.textContent.trim().split(/\n\s*\n/)
 
 function stepsOf(figure: Element, countInAnswer: number): Figure["steps"] {
   const steps = [...figure.querySelectorAll(".step")]

@@ -9,13 +9,14 @@ export function layOut(slide: HTMLElement, isPrinted: boolean): void {
   const figure = drawFigure(slide)
   const answers = [...slide.querySelectorAll("details:not(aside *)")].map(takeAnswer)
 
-  const quotes = [...slide.querySelectorAll(":scope > blockquote")]
-  for (const quote of quotes) {
+  for (const quote of slide.querySelectorAll(":scope > blockquote")) {
     const kind = /^(Bet|Rule)\./.exec(quote.textContent.trim())?.[1] ?? "question"
     quote.classList.add(kind.toLowerCase())
   }
 
   const content = [...slide.querySelectorAll(":scope > :not(h1, h3, footer, aside)")]
+  orderSteps({ content, figure, answers }, isPrinted)
+
   if (answers.length > 0) content.push(makeDiv("answers", answers))
 
   const text = content.filter((element) => element !== figure?.element)
@@ -25,7 +26,6 @@ export function layOut(slide: HTMLElement, isPrinted: boolean): void {
     : makeDiv("body", content)
 
   slide.prepend(makeDiv("frame", [...slide.querySelectorAll(":scope > :is(h1, h3)"), body]))
-  orderSteps({ figure, quotes, answers }, isPrinted)
 }
 
 /** Removes a fold from the slide, and returns what was in it. */

@@ -12,7 +12,7 @@ const top = 54
 const margins = { twoServers: 180, moreServers: 70 }
 
 /** The steps move apart to fill the room that the slide has for them, within these limits. */
-const stepHeights = { min: 46, max: 76 }
+const stepHeights = { min: 46, max: 64 }
 const roomForSteps = { aboveText: 330, alone: 500 }
 
 interface MessagesProps {
@@ -30,14 +30,16 @@ export function Messages({ lines: [head = "", ...lines], isAboveText }: Messages
   const lifelines = diagram.names.map((name) => (
     <>
       <Name id={name} x={lifelineX(diagram, name)} />
-      <path d={`M${lifelineX(diagram, name)} 56V${height}`} class="lifeline" />
+      <path d={`M${lifelineX(diagram, name)} 60V${height}`} class="lifeline" />
     </>
   ))
 
   const steps = diagram.steps.map((events, i) => (
     <g class="step">
       {events.map((event) => (
-        <DrawnEvent diagram={diagram} event={event} y={stepY(diagram, i)} />
+        <g class={event.doesHarm ? "harm" : undefined}>
+          <DrawnEvent diagram={diagram} event={event} y={stepY(diagram, i)} />
+        </g>
       ))}
     </g>
   ))
@@ -113,7 +115,7 @@ function Name({ id, x }: { readonly id: string; readonly x: number }) {
   }
 
   const badge = drawBadge({ id })
-  return <g class="drawing" transform={`translate(${x} 28) scale(1.7)`} dangerouslySetInnerHTML={{ __html: badge }} />
+  return <g class="drawing" transform={`translate(${x} 30) scale(1.9)`} dangerouslySetInnerHTML={{ __html: badge }} />
 }
 
 interface LocalEventProps {

@@ -11,50 +11,68 @@ export interface Figure {
 }
 
 interface SlideParts {
+  /** The figure, the paragraphs, the question and so on, in the order in which they are written. */
+  readonly content: readonly Element[]
   readonly figure: Figure | undefined
-  /** The question, the bet or the rule. */
-  readonly quotes: readonly Element[]
   readonly answers: readonly Element[]
 }
 
 /**
- * The figure unfolds first, the question comes with its last step, and the answer with the click after that.
+ * The figure unfolds first, and then any table or list that is marked `row-by-row`. Whatever is written after them,
+ * such as the question, comes at the next click, and the answer at the click after that.
  * @param isPrinted  reveal.js prints a page for each click, so on paper, only what replaces something needs one
  */
-export function orderSteps({ figure, quotes, answers }: SlideParts, isPrinted: boolean): void {
+export function orderSteps({ content, figure, answers }: SlideParts, isPrinted: boolean): void {
   const { untilQuestion = [], inAnswer = [] } = figure?.steps ?? {}
-  const questionClick = Math.max(0, untilQuestion.length - 1)
+  const rows = content.filter(isRowByRow).flatMap(rowsOf)
+
+  const lastFigureClick = Math.max(0, untilQuestion.length - 1)
+  const lastRowClick = lastFigureClick + rows.length
+  const questionClick = lastRowClick === 0 ? 0 : lastRowClick + 1
   const answerClick = questionClick + 1
 
-  function add(element: Element, click: number): void {
-    if (!isPrinted && click > 0) makeFragment(element, click)
+  function add(elements: readonly Element[], click: number): void {
+    if (isPrinted) return
+    for (const element of elements) makeFragment(element, click)
   }
-
-  for (const quote of quotes) add(quote, questionClick)
-
-  if (answers.length > 1) showInTurn(answers, answerClick)
-  else for (const answer of answers) add(answer, answerClick)
 
   if (figure?.isCumulative) {
-    for (const [click, step] of untilQuestion.entries()) add(step, click)
-    for (const step of inAnswer) add(step, answerClick)
+    for (const [click, step] of untilQuestion.entries()) add([step], click)
+    add(inAnswer, answerClick)
   } else {
-    showInTurn([...untilQuestion, ...inAnswer], untilQuestion.length > 0 ? 0 : answerClick)
+    showInTurn(untilQuestion, 0)
+    showInTurn(inAnswer, answerClick)
   }
+
+  for (const [i, row] of rows.entries()) add(row, lastFigureClick + 1 + i)
+
+  const lastToUnfold = content.findLastIndex((element) => element === figure?.element || isRowByRow(element))
+  add(content.slice(lastToUnfold + 1), questionClick)
+
+  if (answers.length > 1) showInTurn(answers, answerClick)
+  else add(answers, answerClick)
 }
 
-/** Shows each element in place of the previous one. Click 0 means that the first is there from the start. */
+const isRowByRow = (element: Element): boolean => element.classList.contains("row-by-row")
+
+/** What each click adds. A table shows its first column from the start, so that the class can fill in the rest. */
+function rowsOf(tableOrList: Element): readonly (readonly Element[])[] {
+  const rows = [...tableOrList.querySelectorAll("tbody > tr, li")]
+  return rows.map((row) => (row.matches("tr") ? [...row.children].slice(1) : [row]))
+}
+
+/** Shows each element in place of the previous one, which `slides.css` then hides. */
 function showInTurn(elements: readonly Element[], firstClick: number): void {
   for (const [i, element] of elements.entries()) {
-    const click = firstClick + i
-    const isLast = i === elements.length - 1
-
-    if (click > 0) makeFragment(element, click, isLast ? [] : ["current-visible"])
-    else if (!isLast) makeFragment(element, 1, ["fade-out"])
+    element.classList.add("in-turn")
+    makeFragment(element, firstClick + i)
   }
 }
 
-function makeFragment(element: Element, click: number, effects: readonly string[] = []): void {
-  element.classList.add("fragment", ...effects)
+/** Click 0 means that the element is there from the start. */
+function makeFragment(element: Element, click: number): void {
+  if (click === 0) return
+
+  element.classList.add("fragment")
   element.setAttribute("data-fragment-index", String(click - 1))
 }
