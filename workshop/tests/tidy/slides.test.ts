@@ -5,6 +5,7 @@ import { expect, test } from "vitest"
 import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { deckNames, partNames, slidesOf, withoutNotes, type Slide } from "../../teach/slides/decks.ts"
+import { parseGroupStep } from "../../teach/slides/group-lines.ts"
 import { parseStep } from "../../teach/slides/message-lines.ts"
 import { inOrder, sectionOf } from "../helpers/text.ts"
 
@@ -54,7 +55,18 @@ test("each line of a sequence of messages is valid, and the last one is a state"
       const servers = event.kind === "local" ? [event.from] : [event.from, event.to]
       expect(head.split(" "), event.label).toEqual(expect.arrayContaining(servers))
     }
-    expect(steps.at(-1), title).toMatch(/^\w+: /)
+    expect(steps.at(-1), title).toMatch(/^(! )?\w+: /)
+  }
+})
+
+test("each step of a figure of groups has valid servers, and at most two rings around them", () => {
+  const blocks = slides.flatMap(({ text }) => text.match(/(?<=```groups\n)[^]*?(?=\n```)/g) ?? [])
+
+  for (const { caption, servers, rings } of blocks.flatMap((block) => block.split("\n\n")).map(parseGroupStep)) {
+    const ids = servers.map(({ id }) => id)
+    expect(ids, caption).not.toContain("")
+    expect(ids, caption).toEqual(expect.arrayContaining(rings.flatMap(({ first, last }) => [first, last])))
+    expect(rings.length, caption).toBeLessThanOrEqual(2)
   }
 })
 

@@ -1,6 +1,6 @@
 /*
  * Draws a slide's figure, which is a paragraph of pictures, or is written as text in a `messages`, `groups`, `boxes` or
- * `fields` code block. A figure appears step by step, and one of the same kind in the slide's answer adds further steps.
+ * `fields` code block. A figure appears step by step, and one of the same kind in the answer adds further steps.
  */
 import { render, type FunctionComponent, type VNode } from "preact"
 import { Boxes } from "./boxes.tsx"
