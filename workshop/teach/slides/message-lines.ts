@@ -1,7 +1,7 @@
 /*
  * Reads the lines of a `messages` figure. The first names the servers, and each of the others is a step:
  *
- *     n1 n2 n3
+ *     n1 n2 [n3 disk]                               brackets hold the parts of one machine
  *     n1 -> n2: RequestVote, term 2                 a message
  *     n1 -x n3: RequestVote, term 2                 a message that is lost
  *     n2: votes for n1                              a local event
@@ -14,6 +14,12 @@
 export type FigureEvent = { readonly from: string; readonly label: string; readonly doesHarm: boolean } & (
   { readonly kind: "local" } | { readonly kind: "message" | "lost" | "slow"; readonly to: string }
 )
+
+/** The names in a figure's first line, and those of them that are in brackets. */
+export function parseHead(line: string): { readonly names: readonly string[]; readonly machine: readonly string[] } {
+  const namesIn = (text = ""): readonly string[] => text.match(/\w+/g) ?? []
+  return { names: namesIn(line), machine: namesIn(/\[.*\]/.exec(line)?.[0]) }
+}
 
 const eventPattern = /^(?<harm>! )?(?<from>\w+)(?: (?<arrow>->|-x|~>) (?<to>\w+))?: (?<label>.+)$/
 

@@ -6,7 +6,7 @@ import { stages } from "../../course/stages.ts"
 import { root } from "../../lib/root.ts"
 import { deckNames, partNames, slidesOf, withoutNotes, type Slide } from "../../teach/slides/decks.ts"
 import { parseGroupStep } from "../../teach/slides/group-lines.ts"
-import { parseStep } from "../../teach/slides/message-lines.ts"
+import { parseHead, parseStep } from "../../teach/slides/message-lines.ts"
 import { inOrder, sectionOf } from "../helpers/text.ts"
 
 const days = [0, 1, 2, 3, 4].map((day) => `day-${day}`)
@@ -53,7 +53,7 @@ test("each line of a sequence of messages is valid, and the last one is a state"
 
     for (const event of steps.flatMap(parseStep)) {
       const servers = event.kind === "local" ? [event.from] : [event.from, event.to]
-      expect(head.split(" "), event.label).toEqual(expect.arrayContaining(servers))
+      expect(parseHead(head).names, event.label).toEqual(expect.arrayContaining(servers))
     }
     expect(steps.at(-1), title).toMatch(/^(! )?\w+: /)
   }

@@ -65,7 +65,7 @@ function Server({ server, x }: { readonly server: GroupedServer; readonly x: num
 
   return (
     <g transform={`translate(${x} ${serverY})`}>
-      {server.isAfterPartition && <path d={`M${-pitch / 2} -110v240`} class="partition" />}
+      {server.isAfterPartition && <path d={`M${-pitch / 2} -72v168`} class="partition" />}
       <g class="drawing" transform="translate(0 -4) scale(2)" dangerouslySetInnerHTML={{ __html: badge }} />
       <text y={70}>{server.label}</text>
     </g>

@@ -1,6 +1,6 @@
 /** Draws a `messages` figure as a sequence diagram. `message-lines.ts` explains how it is written. */
 import { drawBadge } from "../../../web/board/draw-row.ts"
-import { parseStep, type FigureEvent } from "../message-lines.ts"
+import { parseHead, parseStep, type FigureEvent } from "../message-lines.ts"
 import { isServer } from "./boxes.tsx"
 import { entryPitch, Log, termsIn } from "./logs.tsx"
 
@@ -25,7 +25,8 @@ export function Messages({ lines: [head = "", ...lines], isAboveText }: Messages
   const stepHeight = Math.min(stepHeights.max, Math.max(stepHeights.min, room / lines.length))
   const height = top + lines.length * stepHeight + 10
 
-  const diagram: Diagram = { names: head.split(/\s+/), steps: lines.map(parseStep), stepHeight }
+  const { names, machine } = parseHead(head)
+  const diagram: Diagram = { names, steps: lines.map(parseStep), stepHeight }
 
   const lifelines = diagram.names.map((name) => (
     <>
@@ -47,6 +48,7 @@ export function Messages({ lines: [head = "", ...lines], isAboveText }: Messages
   return (
     <div class="messages">
       <svg viewBox={`0 0 ${width} ${height}`} role="img">
+        {machine.length > 0 && <Machine xs={machine.map((name) => lifelineX(diagram, name))} height={height} />}
         {lifelines}
         {steps}
       </svg>
@@ -103,6 +105,13 @@ function DrawnEvent({ diagram, event, y }: DrawnEventProps) {
       {arrow}
     </>
   )
+}
+
+/** A backdrop for the lifelines at `xs`, which are parts of one machine. */
+function Machine({ xs, height }: { readonly xs: readonly number[]; readonly height: number }) {
+  const left = Math.min(...xs) - margins.moreServers
+  const right = Math.max(...xs) + margins.moreServers
+  return <rect x={left} width={right - left} height={height} rx={20} class="machine" />
 }
 
 function Name({ id, x }: { readonly id: string; readonly x: number }) {
@@ -180,6 +189,7 @@ function Arrow({ from, to, y, isLost, label }: ArrowProps) {
       <text x={(from + to) / 2} y={y - 11} class="message-text">
         {label}
       </text>
+      <circle cx={from} cy={y} r={7} class="tip" />
       <path d={`M${from} ${y}H${end - 12 * forward}`} class="arrow" />
       {isLost ? (
         <text x={end} y={y + 13} class="lost">
