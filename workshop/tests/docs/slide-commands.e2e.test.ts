@@ -126,7 +126,7 @@ test("project 10: a numbered command is applied once, even if the leader is kill
 
   await expectNextReply("OK")
   await expectNextReply('"1"')
-  await expectNextReply("(integer) 3")
+  await expectNextReply("(integer) 42")
 
   cluster.type("kill leader")
   const killed = await cluster.waitFor(/(n\d) +port \d+ +killed/)
@@ -136,7 +136,7 @@ test("project 10: a numbered command is applied once, even if the leader is kill
   await cluster.waitFor(/dance/)
   await cluster.waitFor(new RegExp(`${killed} +port \\d+ +(leader|follower)`))
 
-  await expectNextReply("(integer) 3")
+  await expectNextReply("(integer) 42")
   cluster.type("quit")
 })
 

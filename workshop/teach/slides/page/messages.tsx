@@ -96,12 +96,15 @@ function DrawnEvent({ diagram, event, y }: DrawnEventProps) {
   const arrow = (
     <Arrow from={x} to={lifelineX(diagram, event.to)} y={y} isLost={event.kind === "lost"} label={event.label} />
   )
-  if (event.kind !== "slow") return arrow
 
-  const sentAt = stepY(diagram, firstLocalStep(diagram, event.from))
+  // A slow message leaves at the middle of the label of its sender's first local event.
+  const isSlow = event.kind === "slow"
+  const sentAt = isSlow ? stepY(diagram, firstLocalStep(diagram, event.from)) - 14 : y
+
   return (
     <>
-      <Detour x={x} from={sentAt} to={y} side={-side} />
+      <circle cx={x} cy={sentAt} r={7} class="tip" />
+      {isSlow && <Detour x={x} from={sentAt} to={y} side={-side} />}
       {arrow}
     </>
   )
@@ -167,9 +170,8 @@ interface DetourProps {
 
 /** The time that a slow message spends in the network, drawn outside the figure so that it crosses no label. */
 function Detour({ x, from, to, side }: DetourProps) {
-  const start = from - 14 // the middle of the event's label
   const outside = x + side * 80
-  return <path d={`M${x} ${start}C${outside} ${start} ${outside} ${to} ${x} ${to}`} class="arrow detour" />
+  return <path d={`M${x} ${from}C${outside} ${from} ${outside} ${to} ${x} ${to}`} class="arrow detour" />
 }
 
 interface ArrowProps {
@@ -189,7 +191,6 @@ function Arrow({ from, to, y, isLost, label }: ArrowProps) {
       <text x={(from + to) / 2} y={y - 11} class="message-text">
         {label}
       </text>
-      <circle cx={from} cy={y} r={7} class="tip" />
       <path d={`M${from} ${y}H${end - 12 * forward}`} class="arrow" />
       {isLost ? (
         <text x={end} y={y + 13} class="lost">
