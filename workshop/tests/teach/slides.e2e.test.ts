@@ -131,7 +131,7 @@ browserTest(
 )
 
 browserTest("the message that does the harm stands out, but only once the question is answered", async () => {
-  const page = await openSlide({ deck: "project-8", title: "Seven actions, and two leaders" })
+  const page = await openSlide({ deck: "project-7", title: "Shortcut A: first come, first served" })
   const colours = `new Set([...document.querySelectorAll("section.present .arrow")].map((arrow) =>
     getComputedStyle(arrow).stroke,
   )).size`
