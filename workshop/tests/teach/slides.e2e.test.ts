@@ -136,7 +136,9 @@ browserTest("the message that does the harm stands out, but only once the questi
     getComputedStyle(arrow).stroke,
   )).size`
 
-  while (!(await page.locator("section.present .question").isVisible())) await page.keyboard.press("ArrowRight")
+  const clicksUntilQuestion = 5
+  for (let click = 0; click < clicksUntilQuestion; click++) await page.keyboard.press("ArrowRight")
+  expect(await page.locator("section.present .question").isVisible()).toBe(true)
   expect(await page.evaluate(colours)).toBe(1)
 
   await page.keyboard.press("ArrowRight")

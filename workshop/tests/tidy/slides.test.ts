@@ -20,6 +20,10 @@ const shownText = ({ text }: Slide): string => withoutNotes(text)
 const minutesOf = (part: readonly Slide[]): number => part.reduce((sum, { minutes }) => sum + minutes, 0)
 const locationsOf = (found: readonly Slide[]): string[] => found.map(({ deck, title }) => `${deck}: ${title}`)
 
+/** The text of each code block in that language, such as `messages`. */
+const blocksIn = (text: string, language: string): readonly string[] =>
+  text.match(new RegExp(`(?<=\`\`\`${language}\n)[^]*?(?=\n\`\`\`)`, "g")) ?? []
+
 /** The slides that a text names, as in “Kill the leader” (13 min), but that the deck doesn't have. */
 function misquotedSlides(text: string, deck: string): readonly string[] {
   const quoted = text.match(/“[^”]+” \(\d+ min\)/g) ?? []
@@ -47,10 +51,10 @@ test("a question has an answer on its slide, and a bet has one only in the notes
 
 test("each line of a sequence of messages is valid, and the last one is a state", () => {
   for (const { title, text } of slides) {
-    const blocks = text.match(/(?<=```messages\n)[^]*?(?=\n```)/g) ?? []
-    const [head, ...steps] = blocks.flatMap((block) => block.split("\n"))
+    const [head, ...steps] = blocksIn(text, "messages").flatMap((block) => block.split("\n"))
     if (head === undefined) continue
 
+    expect(head, title).toMatch(/^[\w ]*(\[[\w ]+\])?[\w ]*$/)
     for (const event of steps.flatMap(parseStep)) {
       const servers = event.kind === "local" ? [event.from] : [event.from, event.to]
       expect(parseHead(head).names, event.label).toEqual(expect.arrayContaining(servers))
@@ -60,14 +64,24 @@ test("each line of a sequence of messages is valid, and the last one is a state"
 })
 
 test("each step of a figure of groups has valid servers, and at most two rings around them", () => {
-  const blocks = slides.flatMap(({ text }) => text.match(/(?<=```groups\n)[^]*?(?=\n```)/g) ?? [])
+  const blocks = slides.flatMap(({ text }) => blocksIn(text, "groups"))
 
   for (const { caption, servers, rings } of blocks.flatMap((block) => block.split("\n\n")).map(parseGroupStep)) {
     const ids = servers.map(({ id }) => id)
     expect(ids, caption).not.toContain("")
     expect(ids, caption).toEqual(expect.arrayContaining(rings.flatMap(({ first, last }) => [first, last])))
     expect(rings.length, caption).toBeLessThanOrEqual(2)
+
+    const backwards = rings.filter(({ first, last }) => ids.indexOf(first) > ids.indexOf(last))
+    expect(backwards, caption).toEqual([])
   }
+})
+
+test("a comment on a slide is the marker row-by-row, and follows a table or a list", () => {
+  const marker = /^(\||-|\d\.) .*\n\n<!-- \.element: class="row-by-row" -->$/gm
+  const hasOtherComment = (slide: Slide): boolean => shownText(slide).replace(marker, "").includes("<!--")
+
+  expect(locationsOf(slides.filter(hasOtherComment))).toEqual([])
 })
 
 test.for([4, 5, 6, 7])("after project %i, a message's fields come with steps from “Raft on one page”", (n) => {

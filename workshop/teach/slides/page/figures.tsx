@@ -95,11 +95,15 @@ function drawParagraphs(
 }
 
 /** Draws a card for each paragraph, which has the name of a message in its first line, and its fields in the others. */
-function drawFields({ untilQuestion }: Blocks): Figure {
-  const cards = untilQuestion.flatMap(paragraphsIn).map((paragraph) => <pre>{paragraph}</pre>)
-  const element = toElement(<div class="fields">{cards}</div>)
+function drawFields(blocks: Blocks): Figure {
+  const cardsIn = (block: Element) => paragraphsIn(block).map((paragraph) => toElement(<pre>{paragraph}</pre>))
+  const inAnswer = blocks.inAnswer.flatMap(cardsIn)
 
-  return { element, steps: { untilQuestion: [], inAnswer: [] }, isCumulative: true, isBesideText: true }
+  const element = toElement(<div class="fields" />)
+  element.append(...blocks.untilQuestion.flatMap(cardsIn), ...inAnswer)
+
+  // The cards before the question don't take a click each, since the receiver's steps refer to all of them.
+  return { element, steps: { untilQuestion: [], inAnswer }, isCumulative: true, isBesideText: true }
 }
 
 const paragraphsIn = (block: Element): readonly string[] => block.textContent.trim().split(/\n\s*\n/)

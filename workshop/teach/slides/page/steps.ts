@@ -28,29 +28,31 @@ export function orderSteps({ content, figure, answers }: SlideParts, isPrinted: 
 
   const lastFigureClick = Math.max(0, untilQuestion.length - 1)
   const lastRowClick = lastFigureClick + rows.length
-  const questionClick = lastRowClick === 0 ? 0 : lastRowClick + 1
+  const hasNothingToUnfold = lastRowClick === 0
+  const questionClick = hasNothingToUnfold ? 0 : lastRowClick + 1
   const answerClick = questionClick + 1
 
-  function add(elements: readonly Element[], click: number): void {
+  function showAt(click: number, elements: readonly Element[]): void {
     if (isPrinted) return
     for (const element of elements) makeFragment(element, click)
   }
 
   if (figure?.isCumulative) {
-    for (const [click, step] of untilQuestion.entries()) add([step], click)
-    add(inAnswer, answerClick)
+    for (const [click, step] of untilQuestion.entries()) showAt(click, [step])
+    showAt(answerClick, inAnswer)
   } else {
     showInTurn(untilQuestion, 0)
     showInTurn(inAnswer, answerClick)
   }
 
-  for (const [i, row] of rows.entries()) add(row, lastFigureClick + 1 + i)
+  for (const [i, row] of rows.entries()) showAt(lastFigureClick + 1 + i, row)
 
   const lastToUnfold = content.findLastIndex((element) => element === figure?.element || isRowByRow(element))
-  add(content.slice(lastToUnfold + 1), questionClick)
+  const writtenAfterwards = content.slice(lastToUnfold + 1)
+  showAt(questionClick, writtenAfterwards)
 
   if (answers.length > 1) showInTurn(answers, answerClick)
-  else add(answers, answerClick)
+  else showAt(answerClick, answers)
 }
 
 const isRowByRow = (element: Element): boolean => element.classList.contains("row-by-row")
