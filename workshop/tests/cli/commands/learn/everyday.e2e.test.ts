@@ -3,7 +3,7 @@
  * where the tools lead them, and `screens.slow.test.ts` has the wording.
  */
 import { execFileSync } from "node:child_process"
-import { cpSync, existsSync, renameSync, rmSync } from "node:fs"
+import { cpSync, existsSync, realpathSync, renameSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, onTestFinished, test } from "vitest"
 import { filesIn, readFiles, writeFiles } from "../../../../lib/files.ts"
@@ -132,6 +132,17 @@ test("run says what a server needs, and names a begun function in whose place th
   clone.copyStudentWork("01-kv-server")
   clone.edit(kv, "add(state, key, by),", 'notImplemented("apply", "1"),')
   expect((await clone.inSubprocess("run", "docs/examples/01-three-copies.ts")).err).toContain("`apply`")
+})
+
+test("an error that a program does not catch ends it, and is shown with the student's line", async () => {
+  clone.write("scratch.ts", 'setInterval(() => undefined, 1_000)\nthrow new Error("no leader")')
+
+  const { code, err } = await clone.inSubprocess("run", "scratch.ts")
+
+  expect(code).toBe(1)
+  expect(err).toContain("Error: no leader")
+  expect(err).toContain(`${join(realpathSync(clone.path), "scratch.ts")}:2:`)
+  expect(err).not.toContain("bug in the workshop")
 })
 
 test("projects in another folder can be tested, regardless of that folder's package.json", async () => {
