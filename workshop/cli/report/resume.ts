@@ -22,7 +22,6 @@ export function formatHowToResume(stage: Stage, point: StoppingPoint): string {
   const changed = result ? filesChangedSince(stage, result) : []
   const lines = [describePoint(stage, point), ...describeChanges(changed, point)].map((text) => wrap(text, 0))
 
-  // Only watch mode keeps an experiment's result to itself.
   const scope = point.group === undefined ? String(stage.n) : scopeOfGroup(stage, point.group)
   const command = cyan(`npx workshop test ${scope} --watch`)
 
@@ -86,7 +85,7 @@ function describeChanges(changed: readonly string[], { file }: StoppingPoint): r
 function formatTask(stage: Stage, { id, title, doesNotLoad, location }: ShownFailure): readonly string[] {
   const test = bold(clip(`${id} ${title}`, 90))
 
-  // Like `test --watch`, the overview does not give an experiment away.
+  // Like `test`, the overview does not give an experiment away.
   const discovered = readSpec(stage).rules.find(({ experimentFails }) => experimentFails?.includes(id))
   const goal = discovered
     ? `do the experiment at ${whereExperimentIs(discovered)} if you haven't yet, and make ${bold(id)} pass`

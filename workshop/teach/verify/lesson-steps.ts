@@ -105,7 +105,7 @@ export function lessonStepProblems(start: LessonStepStart, tests: readonly TestO
   const inStep = failed.find((test) => isOfLessonStep(start, test))
   if (!inStep) problems.push(`${path}: no test notices what ${nameOf(start)} takes away`)
 
-  // `test --watch` holds back only the failures that an experiment's marker lists.
+  // `test` holds back only the failures that an experiment's marker lists.
   const { experimentLine, experimentFails = [] } = start.first
   const isUnlisted = inStep?.failure?.kind === "wrong-result" && !experimentFails.includes(inStep.id)
   if (experimentLine !== undefined && isUnlisted) {

@@ -1,6 +1,6 @@
 /**
  * Keeps `workshop test` from giving away an experiment. A spec has the student write a tempting version, and see it
- * fail, before it states the rule. But as soon as they save that version, `--watch` would show a test that quotes it.
+ * fail, before it states the rule. But as soon as they save that version, a run would show a test that quotes it.
  */
 import { exerciseIn, pagePathOf } from "../../../course/exercises.ts"
 import { lessonStepOf } from "../../../course/page-order.ts"
@@ -35,9 +35,14 @@ export class Spoilers {
   /** Whether a test is about one of these rules, so that its title would give the rule away. */
   readonly includes = (test: TestInfo): boolean => this.#rulesBehind(test).length > 0
 
-  /** Like `includes`, but only for the experiments that the student has not even reached, as a run's failures show. */
-  includesUnreached(test: TestInfo, outcome: SuiteOutcome): boolean {
-    return this.#rulesBehind(test).some(({ lessonStep }) => lessonStep > firstFailingStep(outcome))
+  /**
+   * Like `includes`, but for a single run, which has only its own failures to go by. They show which experiments the
+   * student has not even reached, and whether one is due now.
+   */
+  includesAhead(test: TestInfo, record: Pick<RunRecord, "next" | "outcome">): boolean {
+    const isUnreached = ({ lessonStep }: Rule): boolean => lessonStep > firstFailingStep(record.outcome)
+    const isDue = ({ lessonStep }: Rule): boolean => lessonStep === this.inFirstFailure(record)?.lessonStep
+    return this.#rulesBehind(test).some((rule) => isUnreached(rule) || isDue(rule))
   }
 
   /**
@@ -95,11 +100,16 @@ function firstFailingStep({ stage, tests }: SuiteOutcome): number {
   return Math.min(...failed.map((test) => lessonStepOf(readSpec(stage), test)))
 }
 
-/** What to show in place of a failure that would give this rule away. */
-export function formatExperiment(rule: Rule): readonly string[] {
+/**
+ * What to show in place of a failure that would give this rule away.
+ * @param command  shows the failure. Without one, a key does, as in watch mode
+ */
+export function formatExperiment(rule: Rule, command?: string): readonly string[] {
+  const howToSee = command === undefined ? "press f to see the test." : `see the test with ${command}`
+
   return [
     `${icon.todo} ${bold("Time for an experiment.")} The next failing test would give away its result.`,
     `  Read on at ${whereExperimentIs(rule)}`,
-    "  When you have done the experiment, press f to see the test.",
+    `  When you have done the experiment, ${howToSee}`,
   ]
 }

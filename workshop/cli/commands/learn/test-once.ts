@@ -5,11 +5,11 @@ import { dim } from "../../../lib/text/style.ts"
 import type { SuiteOutcome } from "../../../test-runner/run/outcome.ts"
 import type { RunListener, TestSelection, TestSession } from "../../../test-runner/test-session.ts"
 import { formatGroups } from "../../report/list.ts"
-import { formatHeading } from "../../report/report.ts"
+import { formatHeading, formatTestCommand } from "../../report/report.ts"
 import { RunRecord } from "../../../test-runner/run-record.ts"
-import { formatResults, formatRunning } from "../../report/summary.ts"
+import { firstFailure, formatResults, formatResultsWithNotice, formatRunning } from "../../report/summary.ts"
 import { describeInspector } from "./inspect.ts"
-import { Spoilers } from "./spoilers.ts"
+import { formatExperiment, Spoilers } from "./spoilers.ts"
 
 const progressIntervalMs = 120
 
@@ -18,19 +18,18 @@ export async function testOnce(
   selection: TestSelection,
   listsTypeErrors: boolean,
 ): Promise<SuiteOutcome> {
-  // A single run always shows the first failure, since the student has asked for it, but its list does not run ahead.
   const spoilers = Spoilers.of(session, selection)
-  const record: RunRecord = new RunRecord(session, selection, (test) =>
-    spoilers.includesUnreached(test, record.outcome),
-  )
-  return await runAndReport(record, listsTypeErrors)
+  const record: RunRecord = new RunRecord(session, selection, (test) => spoilers.includesAhead(test, record))
+  await runAndList(record)
+
+  const summary = formatDueExperiment(record, spoilers) ?? formatSummary(record, listsTypeErrors)
+  print(["", ...summary].join("\n"))
+
+  return record.outcome
 }
 
-/**
- * Lists each group as soon as it is complete, then prints the summary. A single test's output is printed at once, and
- * in full.
- */
-async function runAndReport(record: RunRecord, listsTypeErrors: boolean): Promise<SuiteOutcome> {
+/** Lists each group as soon as it is complete. A single test's output is printed at once, and in full. */
+async function runAndList(record: RunRecord): Promise<void> {
   const progress = progressLine()
   const printAboveProgress = (text: string): void => {
     progress.clear()
@@ -61,9 +60,6 @@ async function runAndReport(record: RunRecord, listsTypeErrors: boolean): Promis
     clearInterval(ticks)
     progress.clear()
   })
-
-  printSummary(record, listsTypeErrors)
-  return record.outcome
 }
 
 const quoteOutput = (text: string): string => text.replace(/\r?\n$/, "").replace(/^/gm, `${dim("│")} `)
@@ -74,11 +70,19 @@ const quoteOutput = (text: string): string => text.replace(/\r?\n$/, "").replace
  */
 const minRows = 36
 
-function printSummary(record: RunRecord, listsTypeErrors: boolean): void {
+function formatSummary(record: RunRecord, listsTypeErrors: boolean): readonly string[] {
   const isOneTest = record.tests.length === 1
   const isInFull = isOneTest || record.selection.seed !== null
   const rows = isInFull ? Infinity : Math.max(minRows, (stdout().rows ?? 0) - 1) // one line is for the prompt
 
-  const results = formatResults(record, { mode: "once", rows, listsTypeErrors, showsOutput: !isOneTest })
-  print(["", ...results].join("\n"))
+  return formatResults(record, { mode: "once", rows, listsTypeErrors, showsOutput: !isOneTest })
+}
+
+/** The summary of a run whose first failure would give an experiment away. A run of that test alone shows it. */
+function formatDueExperiment(record: RunRecord, spoilers: Spoilers): readonly string[] | undefined {
+  const rule = spoilers.inFirstFailure(record)
+  const first = firstFailure(record)
+  if (!rule || !first) return undefined
+
+  return formatResultsWithNotice(record, formatExperiment(rule, formatTestCommand(record.session, first.id)))
 }

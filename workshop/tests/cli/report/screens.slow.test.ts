@@ -53,6 +53,15 @@ describe("a whole run", () => {
     ).toMatchSnapshot()
   })
 
+  test("whose first failure is an experiment's, which only a run of that test shows", async () => {
+    const results = { failing: { "7d.8": wrongResult } }
+    const screen = await student.fails("test 7", results)
+
+    expect(screen).not.toMatch(/rule (16|20)/)
+    expect(screen.slice(screen.indexOf("· Time for"))).toMatchSnapshot()
+    expect(await student.fails("test 7d.8", results)).toContain("a test of rule 16")
+  })
+
   test("with tests that were skipped or left undecided", async () => {
     const loop: Failure = { kind: "cpu-timeout", summary: "`lastIndex` did not return" }
     const skipped: Failure = { kind: "skipped", summary: "", isCutShort: true }

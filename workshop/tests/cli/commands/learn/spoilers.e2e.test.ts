@@ -1,4 +1,4 @@
-/** Runs the suites on the tempting code of the pages' experiments, and checks what `--watch` would keep hidden. */
+/** Runs the suites on the tempting code of the pages' experiments, and checks what `test` would keep hidden. */
 import { afterAll, expect, test } from "vitest"
 import { Spoilers } from "../../../../cli/commands/learn/spoilers.ts"
 import { isDiscovered } from "../../../../cli/report/experiments.ts"
