@@ -277,12 +277,10 @@ function processCountFor({ processes, extraProcesses = 0 }: Stage, isSlow: boole
   return Math.min(availableParallelism(), wanted) + extraProcesses
 }
 
-/** The groups in the order of the spec, each sorted by id. Slow tests come last. */
+/** The groups in the order of the spec, each sorted by id. */
 function inReadingOrder(stage: Stage, tests: readonly TestInfo[]): readonly TestInfo[] {
   const firstStep = memoize((group: string) => firstLessonStepOf(readSpec(stage), group))
-  return tests.toSorted(
-    (a, b) => Number(a.expensive) - Number(b.expensive) || firstStep(groupOf(a)) - firstStep(groupOf(b)) || byId(a, b),
-  )
+  return tests.toSorted((a, b) => firstStep(groupOf(a)) - firstStep(groupOf(b)) || byId(a, b))
 }
 
 /**

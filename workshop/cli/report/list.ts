@@ -159,8 +159,14 @@ function formatLine(test: TestOutcome, note: string, explained: readonly TestOut
 /** Formats a failure on one line. The end of the line may be truncated, so the summary comes first. */
 function formatOneLine(failure: Failure): string {
   const situation = situationOf(failure)
-  return situation === undefined ? failure.summary : `${failure.summary} (${situation.replaceAll("\n", "; ")})`
+  if (situation === undefined) return failure.summary
+
+  const oneLine = situation.replaceAll(breakInsideValue, " ").replaceAll("\n", "; ")
+  return `${failure.summary} (${oneLine})`
 }
+
+/** A long value is printed on several lines, which are indented, or begin with its closing bracket. */
+const breakInsideValue = /\n(?: +|(?=[\]}]))/g
 
 /**
  * A key for grouping failures caused by one bug: the same error in any scenario, or the same wrong result in the same

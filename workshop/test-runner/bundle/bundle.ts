@@ -224,8 +224,9 @@ export function toLoadFailure(error: unknown): Failure {
 
   const isImport = ["Could not resolve", "No matching export", "cannot import"].some((start) => text.startsWith(start))
   const isSyntaxError = !isImport && pluginName === ""
+  const needsLabel = isSyntaxError && !text.startsWith("Syntax error")
   // A facade is a generated module (see `../compile/imports.ts`). The student knows only the file behind it.
-  const problem = isSyntaxError ? `${text} (a syntax error)` : text.replace('"facade:', '"')
+  const problem = needsLabel ? `${text} (a syntax error)` : text.replace('"facade:', '"')
 
   if (!location) return { kind: "load", summary: `your files do not load: ${problem}` }
   const errorLocation = { file: location.file, line: location.line }
