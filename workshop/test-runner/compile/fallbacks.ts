@@ -17,7 +17,7 @@ import type { CodeSource } from "./code-source.ts"
 import type { DeclaredExport } from "./declared-exports.ts"
 import type { StudentExport } from "./student-files.ts"
 import { formatList } from "../../lib/text/list.ts"
-import { formatWarning } from "../../lib/text/style.ts"
+import { count, formatWarning } from "../../lib/text/style.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
 
 /** An export of the reference solution that is used in place of a student's. */
@@ -112,20 +112,28 @@ export function describeUnwritten(fallbacks: readonly Fallback[]): string {
   return text
 }
 
-/** Lists functions by project, as in `termAt and lastIndex in project 4, 3 functions in project 5` */
+/**
+ * Lists functions by project, as in `3 functions in project 5, search and 4 optional functions in project 8`. Optional
+ * ones are only counted, so that they do not hide what the student still has to write.
+ */
 function describeByProject(unwritten: readonly Fallback[]): string {
   const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
-  const maxNamed = projects.length === 1 ? 4 : 2
+  const unfinished = new Set(unwritten.filter(({ isOptional }) => !isOptional).map(({ project }) => project))
+  const maxNamed = unfinished.size === 1 ? 4 : 2
 
   const parts = projects.map((project) => {
     const inProject = unwritten.filter((item) => item.project === project)
-    const names = [...new Set(inProject.map(({ name }) => name))]
-    const noun = inProject.every(({ isOptional }) => isOptional) ? "optional functions" : "functions"
-    const functions = names.length > maxNamed ? `${names.length} ${noun}` : formatList(names)
-    return `${functions} in project ${project}`
+    const required = namesOf(inProject.filter(({ isOptional }) => !isOptional))
+    const optional = namesOf(inProject.filter(({ isOptional }) => isOptional))
+
+    const functions = required.length > maxNamed ? [count(required.length, "function")] : required
+    if (optional.length > 0) functions.push(count(optional.length, "optional function"))
+    return `${formatList(functions)} in project ${project}`
   })
   return parts.join(", ")
 }
+
+const namesOf = (fallbacks: readonly Fallback[]): string[] => [...new Set(fallbacks.map(({ name }) => name))]
 
 /**
  * Names every begun function that is replaced. Otherwise the student would take the reference's results for their own.
