@@ -71,7 +71,7 @@ group("10f", "The client", () => {
   test(
     "10f.8",
     "the client follows several redirects, and survives one to a dead server",
-    { rules: [33, 34] },
+    { rules: [33, 34, 37] },
     async ({ after }) => {
       const leader = await startLeader(after, () => ":1\r\n")
       const second = await ScriptedServer.start(after, () => moved(leader.address))
@@ -81,7 +81,9 @@ group("10f", "The client", () => {
       const scenario =
         "the only known server redirects INCR n to a dead server, then to one that redirects to the leader"
       assertMatches(await awaiting(`the reply (${scenario})`, client.command("INCR", "n")), integer(1), scenario)
-      assertSequenceNumbers([...commandsSentTo(first), ...commandsSentTo(second), ...commandsSentTo(leader)], scenario)
+
+      const sent = [first, second, leader].flatMap(commandsSentTo)
+      citing([37], () => assertSequenceNumbers(sent, scenario))
     },
   )
 
@@ -105,7 +107,7 @@ group("10f", "The client", () => {
   test(
     "10f.10",
     "when all servers are gone, the error says whether this command may have run",
-    { rules: [34], ...withTimeForRepeats },
+    { rules: [34, 38], ...withTimeForRepeats },
     async ({ after }) => {
       const run = (
         { name, answer, mayHaveRun }: (typeof failures)[number],
@@ -145,7 +147,7 @@ group("10f", "The client", () => {
   test(
     "10f.18",
     "any other reply is the result, even if it looks like a redirect or a request to retry",
-    { rules: [36] },
+    { rules: [36, 37] },
     async ({ after }) => {
       const texts = ["MOVED 0 127.0.0.1:1", "CLUSTERDOWN x", "TRYAGAIN x", "UNKNOWN x", "NOSESSION x"]
       const replies: readonly { readonly wire: string; readonly reply: RespValue }[] = [
@@ -170,7 +172,8 @@ group("10f", "The client", () => {
           const got = await client.command("GET", `k${i}`).catch(errorNameOf)
           assertMatches(got, reply, `once: ${once}; the server replies ${show(wire)}`)
         }
-        if (once) assertSequenceNumbers(commandsSentTo(server), `${replies.length} commands, one after another`)
+        const scenario = `${replies.length} commands, one after another`
+        if (once) citing([37], () => assertSequenceNumbers(commandsSentTo(server), scenario))
 
         const words = ["set", "", " a  b\r\n\u00ff"]
         await client.command(...words)
@@ -312,7 +315,8 @@ group("10f", "The client", () => {
           async (timeoutMs) => {
             const server = await ScriptedServer.start(after, () => answer)
             const client = connectClient(after, { addresses: [server.address], timeoutMs })
-            await assertRejects(client.command("INCR", "n"), { name: "NotDone" }, scenario)
+            // Not `assertRejects`: if another of these runs fails first, this one goes on into the next test.
+            assertEqual(await awaiting(scenario, outcomeOf(client.command("INCR", "n"))), "NotDone", scenario)
 
             server.script = withSessions(() => ":1\r\n")
             const outcome = await outcomeOf(client.command("INCR", "n"))

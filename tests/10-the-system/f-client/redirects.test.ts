@@ -27,7 +27,7 @@ group("10f", "The client", () => {
   test(
     "10f.13",
     "the client tells servers apart by host and port, and forgets none",
-    { rules: [33, 34] },
+    { rules: [33, 34, 38] },
     async ({ after }) => {
       // Plays `leaderSequence` with a client that knows only the first `knownCount` addresses. With `once`, the client
       // uses a session, and so can resend a command.

@@ -84,7 +84,7 @@ group("10f", "The client", () => {
   test(
     "10f.14",
     "only `timeoutMs` limits the number of attempts and redirects",
-    { rules: [33, 34], timeFactor: 4 },
+    { rules: [33, 34, 38], timeFactor: 4 },
     ({ after }) =>
       inVirtualTime(after, async (time) => {
         const run = async (
