@@ -56,7 +56,7 @@ export function readFilesPlugin(source: CodeSource, formatPath: FormatPath, prob
  * Replaces `import.meta.dirname` and `import.meta.filename` with constants. Syntax errors are left for the bundler to
  * report.
  */
-export async function withImportMeta(text: string, path: string, formatPath: FormatPath): Promise<string> {
+async function withImportMeta(text: string, path: string, formatPath: FormatPath): Promise<string> {
   if (!text.includes("import.meta")) return text
 
   return await transform(text, {

@@ -5,7 +5,7 @@ import { bubblewrapCommand, seccompDescriptor, type Bubblewrap, type Mounts } fr
 import { inheritableDescriptors } from "./inheritable-descriptors.ts"
 import { seccompFilter } from "./seccomp.ts"
 
-export interface LaunchOptions {
+interface LaunchOptions {
   readonly bubblewrap: Bubblewrap | undefined
   /** What the program sees in bubblewrap. */
   readonly mounts: Mounts
