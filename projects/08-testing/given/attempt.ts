@@ -17,7 +17,7 @@ export interface Attempted {
  */
 export type Attempt = (raft: Raft, world: World, action: Action, properties: readonly Property[]) => Attempted | null
 
-/** Puts your `act` and `inspect` together. */
+/** Puts your `act` together with `inspect`. */
 export function attemptWith(act: Project["act"], inspect: Project["inspect"]): Attempt {
   return (raft, world, action, properties) => {
     let acted: Acted | null
