@@ -33,7 +33,7 @@ export function insertProbes(text: string, program: Program, first: number): Pro
 
       if (node === body) {
         // A server that a test starts as a program has no recorder, so the call is optional.
-        const probe = `globalThis.${probeName}?.(${first + offsets.length})`
+        const probe = `globalThis.${probeName}?.(${first + offsets.length}, ${isLoop(parent)})`
         offsets.push(node.start)
 
         const insertion = wrapping(node, probe)

@@ -29,6 +29,9 @@ const began = { test: 0, recent: 0, call: 0 }
 const probeTimes: number[] = []
 const probeRuns: number[] = []
 
+/** The probes that are in the body of a loop, and not of a function, as far as they have run. */
+const loopProbes = new Set<number>()
+
 interface ProbeLimit {
   readonly probe: number
   readonly runs: number
@@ -45,11 +48,12 @@ export function listenToProbes(): void {
   Reflect.defineProperty(globalThis, probeName, { value: recordProbe })
 }
 
-function recordProbe(probe: number): void {
+function recordProbe(probe: number, isInLoop: boolean): void {
   if (probe >= maxProbes) return
 
   const isNew = (probeTimes[probe] ?? 0) <= began.call
   if (isNew) probeTimes[probe] = ++clock
+  if (isNew && isInLoop) loopProbes.add(probe)
 
   const runs = isNew ? 1 : (probeRuns[probe] ?? 0) + 1
   probeRuns[probe] = runs
@@ -61,9 +65,15 @@ export function limitProbe(next: ProbeLimit | undefined): void {
   limit = next
 }
 
+interface ProbeRuns {
+  readonly probe: number
+  readonly runs: number
+  readonly isInLoop: boolean
+}
+
 /** The probes that have run in the latest call, in the order in which they began, and how often each has run. */
-export const probeRunsInLastCall = (): readonly Omit<ProbeLimit, "onReached">[] =>
-  probesSince(began.call).map((probe) => ({ probe, runs: probeRuns[probe] ?? 0 }))
+export const probeRunsInLastCall = (): readonly ProbeRuns[] =>
+  probesSince(began.call).map((probe) => ({ probe, runs: probeRuns[probe] ?? 0, isInLoop: loopProbes.has(probe) }))
 
 function probesSince(start: number): readonly number[] {
   const probes = probeTimes.flatMap((time, probe) => (time > start ? [{ time, probe }] : []))

@@ -46,7 +46,8 @@ export function explainEndlessCall(timeout: Failure, rerun: () => unknown): Test
 
 /**
  * Finds the probe in the body of the loop that does not end. A loop that has ended before it has run far less often.
- * The code that the loop calls has run more often than its body, or just as often, but then it began later.
+ * The code that the loop calls has run more often than its body, or just as often, in which case a loop's probe wins.
+ * Triggers that keep firing have no loop of their own, so there it is the function that began first.
  */
 function outermostLoop() {
   const probes = probeRunsInLastCall()
@@ -54,7 +55,8 @@ function outermostLoop() {
   const repeated = probes.filter(({ runs }) => runs >= Math.max(4 * minFirings, most / 1000))
 
   const fewest = Math.min(...repeated.map(({ runs }) => runs))
-  return repeated.find(({ runs }) => runs < 1.1 * fewest)
+  const outermost = repeated.filter(({ runs }) => runs < 1.1 * fewest)
+  return outermost.find(({ isInLoop }) => isInLoop) ?? outermost[0]
 }
 
 function causeOf(interruption: Error): Partial<Failure> {

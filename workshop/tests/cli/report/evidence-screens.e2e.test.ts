@@ -131,6 +131,15 @@ test("an infinite loop has its scenario and its line, although the function that
   expect(named).toContain("while (next < 1)")
 })
 
+test("an infinite loop is not put down to a function that it calls, which had also run before it", async () => {
+  const { named } = await failureOf(["4a.3"], {
+    find: "  return log.base.index + log.entries.length\n",
+    replace: "  const one = () => 1\n  one()\n  while (one() > 0) continue\n",
+  })
+
+  expect(named).toContain("while (one() > 0)")
+})
+
 test.each([
   ["tries to exit", "process.exit(0)"],
   ["kills its process", 'process.kill(process.pid, "SIGKILL")'],
