@@ -37,8 +37,12 @@ export function formatGroups(record: RunRecord, from = 0): readonly string[] {
   // A run of the whole project only counts such tests, since dozens of them would hide the required ones.
   const isLeftForLater = (test: TestOutcome): boolean => selection.only.length === 0 && canWait(test)
 
+  // While an experiment is due, even a later test's reason may show the very mistake that the student is to discover.
+  const { next } = record
+  const isBeforeExperiment = next.kind === "fix" && isSpoiler(next.test)
+
   // The tests of a later step fail anyway until the student gets there, so their reasons would only be noise.
-  const explained = complete.flatMap((group) => {
+  const explained = (isBeforeExperiment ? [] : complete).flatMap((group) => {
     const failed = group.filter((test) => test.failure && !isUndecided(test.failure) && !canWait(test))
     const earlierFailures = earlierTestsAmong(spec, failed)
     return failed.filter((test) => isWrong(test) && earlierFailures(test).length === 0)

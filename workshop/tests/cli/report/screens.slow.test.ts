@@ -62,6 +62,15 @@ describe("a whole run", () => {
     expect(await student.fails("test 7d.8", results)).toContain("a test of rule 16")
   })
 
+  test("that gives no reason for a later failure while an experiment is due", async () => {
+    const later = { "4f.1": { ...wrongResult, summary: "an entry is lost" } }
+    const withOrdinaryMistake = await student.fails("test 4", { failing: { "4d.1": wrongResult, ...later } })
+    const withExperiment = await student.fails("test 4", { failing: { "4e.1": wrongResult, ...later } })
+
+    expect(withOrdinaryMistake).toContain("an entry is lost")
+    expect(withExperiment).not.toContain("an entry is lost")
+  })
+
   test("with tests that were skipped or left undecided", async () => {
     const loop: Failure = { kind: "cpu-timeout", summary: "`lastIndex` did not return" }
     const skipped: Failure = { kind: "skipped", summary: "", isCutShort: true }
