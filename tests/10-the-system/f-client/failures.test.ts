@@ -402,7 +402,7 @@ function assertSequenceNumbers(sent: readonly string[], scenario: string): void 
     })
     assertTrue(/^[1-9]\d{0,14}$/.test(number), {
       scenario: trace,
-      expected: "a number from 1 to 999,999,999,999,999",
+      expected: "SESSION ONCE, with a sequence number from 1 to 999,999,999,999,999",
       got: show(number),
     })
     assertTrue(Number(number) > Number(previous.number), {
