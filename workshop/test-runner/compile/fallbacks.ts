@@ -113,13 +113,17 @@ export function describeUnwritten(fallbacks: readonly Fallback[]): string {
 }
 
 /**
- * Lists functions by project, as in `3 functions in project 5, search and 4 optional functions in project 8`. Optional
- * ones are only counted, so that they do not hide what the student still has to write.
+ * Lists functions by project, as in `3 functions in project 5, search and 4 optional functions in project 8`. Beside
+ * other functions, optional ones are only counted, so that they do not hide what the student still has to write.
  */
 function describeByProject(unwritten: readonly Fallback[]): string {
   const projects = [...new Set(unwritten.map(({ project }) => project))].toSorted((a, b) => a - b)
   const unfinished = new Set(unwritten.filter(({ isOptional }) => !isOptional).map(({ project }) => project))
-  const maxNamed = unfinished.size === 1 ? 4 : 2
+  const maxNamed = unfinished.size > 1 ? 2 : 4
+
+  const names = namesOf(unwritten)
+  const isFewOptional = unfinished.size === 0 && projects.length === 1 && names.length <= maxNamed
+  if (isFewOptional) return `the optional ${formatList(names)} in project ${projects.join()}`
 
   const parts = projects.map((project) => {
     const inProject = unwritten.filter((item) => item.project === project)

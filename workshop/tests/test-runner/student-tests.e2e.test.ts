@@ -39,7 +39,7 @@ test("in watch mode, an optional function is the reference's until the student b
   clone.write(kvTest, withVitest(usesOptional))
 
   const vitest = new Terminal(clone.startVitest("watch", "projects"))
-  await vitest.waitFor(/: encode/)
+  await vitest.waitFor(/: the optional encode/)
   await vitest.waitFor(/1 passed[^]*Waiting for file changes/)
 
   clone.write(path, skeleton.replace("return notImplemented", 'if (value.type === "null") return Buffer.alloc(99)\n$&'))
