@@ -225,7 +225,11 @@ function infoOf(typed: string): RespValue {
   const { arity, firstKey, lastKey } = found
   const flags = array([])
   const keyStep = firstKey === 0 ? 0 : 1
-  return array([bulk(name), integer(arity), flags, integer(firstKey), integer(lastKey), integer(keyStep)])
+  const keys = [integer(firstKey), integer(lastKey), integer(keyStep)]
+
+  // Since version 7, Redis also lists the ACL categories, tips, key specifications and subcommands. We have none.
+  const lists = [array([]), array([]), array([]), array([])]
+  return array([bulk(name), integer(arity), flags, ...keys, ...lists])
 }
 
 function keysOf(words: readonly string[]): RespValue {

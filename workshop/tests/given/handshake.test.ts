@@ -59,8 +59,11 @@ const examples: readonly (readonly [commands: string, replies: string | RegExp])
   ["HELLO 2 SETNAME Ann|CLIENT GETNAME|QUIT", / \$3 Ann \+OK$/],
   ["HELLO 2 AUTH setname secret setname Ann|CLIENT GETNAME|QUIT", / \$3 Ann \+OK$/],
   ["HELLO 3|CLIENT GETNAME|COMMAND INFO nope|QUIT", / _ \*1 _ \+OK$/],
-  ["COMMAND INFO set constructor GET|QUIT", "*3 *6 $3 set :3 *0 :1 :1 :1 $-1 *6 $3 get :2 *0 :1 :1 :1 +OK"],
-  ["COMMAND|COMMAND INFO|COMMAND LIST|COMMAND COUNT|QUIT", /^\*10 \*6 .* \*10 \*6 .* \*10 \$4 ping .* :10 \+OK$/],
+  [
+    "COMMAND INFO set constructor GET|QUIT",
+    "*3 *10 $3 set :3 *0 :1 :1 :1 *0 *0 *0 *0 $-1 *10 $3 get :2 *0 :1 :1 :1 *0 *0 *0 *0 +OK",
+  ],
+  ["COMMAND|COMMAND INFO|COMMAND LIST|COMMAND COUNT|QUIT", /^\*10 \*10 .* \*10 \*10 .* \*10 \$4 ping .* :10 \+OK$/],
   ["COMMAND GETKEYS set a b|COMMAND GETKEYS DEL a b|QUIT", "*1 $1 a *2 $1 a $1 b +OK"],
   ["COMMAND GETKEYS nope a|COMMAND GETKEYS echo a|COMMAND GETKEYS get a b|QUIT", "-ERR -ERR -ERR +OK"],
   ["COMMAND nope|COMMAND \u00ff|QUIT", "-ERR -ERR +OK"],
