@@ -73,6 +73,8 @@ test("both accept harmless modules, other spellings of a file's name, and tempor
     import "./util.ts"; import "./LIB/a.js"; import "./lib"; import "./caf\u00e9"
     import "./a.tsx"; import text from "./b.txt"; const sourceMappingURL = text.trim()
     import fs from "fs"; import os from "os"; fs.rmdirSync(fs.mkdtempSync(os.tmpdir() + "/a"))
+    const saved = await fs.promises.open(fs.mkdtempSync(os.tmpdir() + "/a") + "/saved", "w")
+    await saved.sync(); await saved.datasync(); await saved.close()
     globalThis.debug = process.env.DEBUG`
   const subject = projectWith(code, "Util.ts", "Lib/A.ts", "Lib/Index.ts", "cafe\u0301.ts", "a.tsx", "B.txt")
 
