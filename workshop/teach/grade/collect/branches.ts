@@ -60,7 +60,7 @@ function removeIfDamaged(mirror: string): void {
   if (checkedMirrors.has(mirror) || !existsSync(mirror)) return
   checkedMirrors.add(mirror)
 
-  const isIntact = tryGit(mirror, ["--git-dir=.", "fsck", "--no-dangling"]) !== undefined
+  const isIntact = tryGit(mirror, ["--git-dir=.git", "fsck", "--no-dangling"]) !== undefined
   if (!isIntact) rmSync(mirror, { recursive: true, force: true })
 }
 

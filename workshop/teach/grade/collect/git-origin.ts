@@ -12,11 +12,15 @@ import { stateFolder } from "../../../lib/root.ts"
 import { readGitFile } from "./read-submission.ts"
 import { isStudentsFile, workshopFolders } from "./upload.ts"
 
+/** The hash with which a repository names its objects. Git fetches only into a repository with the same one. */
+export type ObjectFormat = "sha1" | "sha256"
+
 export interface Origin {
   /** What git fetches from. It may contain a password, so it is never stored or shown. */
   readonly url: string
   /** Names the repository, and is the same whether it is reached by SSH or HTTPS. */
   readonly address: string
+  readonly objectFormat: ObjectFormat
 }
 
 /** `https://user@host:port/path`, and the same for SSH and git's own protocol. */
@@ -35,18 +39,23 @@ export function originOf(clone: string, source: string): Origin | undefined {
 
   const config = resolve(clone, ".git/config")
   mkdirSync(stateFolder, { recursive: true })
-  const url = tryGit(stateFolder, ["config", "--file", config, "--no-includes", "--get", "remote.origin.url"])
-  if (url === undefined) return undefined
+  const setting = (key: string) => tryGit(stateFolder, ["config", "--file", config, "--no-includes", "--get", key])
 
-  const { host, path } = (urlWithScheme.exec(url) ?? scpLikeUrl.exec(url))?.groups ?? {}
-  if (host !== undefined && path !== undefined) {
-    return { url, address: `${host}/${path.replace(/(\.git)?\/?$/, "")}`.toLowerCase() }
-  }
-
-  return localOrigin(url, clone, source)
+  const url = setting("remote.origin.url")
+  const place = url === undefined ? undefined : (remotePlace(url) ?? localPlace(url, clone, source))
+  return place && { ...place, objectFormat: setting("extensions.objectFormat") === "sha256" ? "sha256" : "sha1" }
 }
 
-function localOrigin(url: string, clone: string, source: string): Origin | undefined {
+type Place = Pick<Origin, "url" | "address">
+
+function remotePlace(url: string): Place | undefined {
+  const { host, path } = (urlWithScheme.exec(url) ?? scpLikeUrl.exec(url))?.groups ?? {}
+  if (host === undefined || path === undefined) return undefined
+
+  return { url, address: `${host}/${path.replace(/(\.git)?\/?$/, "")}`.toLowerCase() }
+}
+
+function localPlace(url: string, clone: string, source: string): Place | undefined {
   let place: string
   try {
     // The path need not exist, since git also tries it with `.git` at the end.
@@ -63,17 +72,20 @@ function localOrigin(url: string, clone: string, source: string): Origin | undef
 const fetchTimeoutMs = 300_000
 
 /**
- * Fetches into a bare repository, which is created if necessary.
+ * Fetches into a repository, which is created if necessary. Nothing is ever checked out in it, but it is not bare,
+ * since with `safe.bareRepository=explicit`, git does not find a bare one by its folder.
  * @returns git's message if that fails
  */
-export function fetchInto(repository: string, { url }: Origin, refspec: string): string | undefined {
+export function fetchInto(repository: string, { url, objectFormat }: Origin, refspec: string): string | undefined {
   function attempt(): string | undefined {
     try {
       mkdirSync(repository, { recursive: true })
-      if (!existsSync(join(repository, "HEAD"))) git(repository, ["init", "--quiet", "--bare"])
+      if (!existsSync(join(repository, ".git/HEAD"))) {
+        git(repository, ["init", "--quiet", `--object-format=${objectFormat}`])
+      }
 
       const fetch = ["fetch", "--quiet", "--prune", "--no-tags", "--no-auto-gc", "--", url, refspec]
-      git(repository, ["-c", "core.logAllRefUpdates=true", "--git-dir=.", ...fetch], { timeoutMs: fetchTimeoutMs })
+      git(repository, ["-c", "core.logAllRefUpdates=true", "--git-dir=.git", ...fetch], { timeoutMs: fetchTimeoutMs })
       return undefined
     } catch (error) {
       return reasonOf(error).replaceAll(url, "its origin")

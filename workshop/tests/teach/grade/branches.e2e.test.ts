@@ -98,7 +98,7 @@ test.each(["HEAD", "objects/"])("the copy of the repository is fetched anew if i
   git("clone", "--quiet", "--branch", "main", `${ownClone}.git`, ownClone)
 
   const [address = ""] = findSubmissions(ownClone).fetched
-  const mirror = mirrorOf(address)
+  const mirror = join(mirrorOf(address), ".git")
   for (const path of filesIn(".", mirror).filter((file) => file.startsWith(damaged))) {
     rmSync(join(mirror, path)) // git makes its objects read-only
     writeFileSync(join(mirror, path), "")

@@ -2,7 +2,7 @@
 import { appendFileSync, readdirSync, rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import AdmZip from "adm-zip"
-import { describe, expect, test } from "vitest"
+import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import { parseStages } from "../../../course/stages.ts"
@@ -29,6 +29,28 @@ test("uploads that all come from the kit are graded by their files", () => {
   }
 
   expect(textsIn(folder)).toEqual(["by ada", "by ben"])
+})
+
+test("the defaults of git 3 change nothing, whichever hash a student's repository has", () => {
+  const older = makeHost("with SHA-1")
+
+  // A git that has no reftable yet ignores the second variable.
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv("GIT_DEFAULT_HASH", "sha256")
+  vi.stubEnv("GIT_DEFAULT_REF_FORMAT", "reftable")
+  vi.stubEnv("GIT_CONFIG_PARAMETERS", "'safe.bareRepository=explicit'")
+
+  const newer = makeHost("the skeleton")
+  pushTo(newer, "ben", "with SHA-256")
+  git(newer, ["switch", "--quiet", "main"])
+
+  const folder = makeFolder()
+  cloneInto(folder, "ada", older)
+  cloneInto(folder, "ben", newer, "ben")
+
+  // The third is the other branch in Ben's repository.
+  expect(textsIn(folder)).toEqual(["with SHA-1", "with SHA-256", "the skeleton"])
+  expect(textsIn(join(folder, "ben"))).toEqual(["with SHA-256"])
 })
 
 describe.skipIf(process.platform === "win32")("a folder of clones", () => {
