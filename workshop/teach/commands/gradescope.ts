@@ -10,16 +10,16 @@ import { describeOtherSuites, openCourse, readRoster, type Course } from "../gra
 import { courseFiles } from "../grade/settings/layout.ts"
 import { addsTests } from "../grade/settings/private.ts"
 import { pathFrom } from "../grade/settings/private-files.ts"
-import { requireProjects } from "../grade/settings/settings.ts"
+import { requireProjects, type Settings } from "../grade/settings/settings.ts"
 import { filesOfSuites } from "../grade/settings/suites-version.ts"
-import { formatProjects, parseStages } from "../../course/stages.ts"
+import { formatProjects, parseStages, type Stage } from "../../course/stages.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { requireWritable } from "../../lib/files.ts"
 import { tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
-import { bold, formatList, formatSome, icon } from "../../lib/text/style.ts"
+import { bold, formatList, formatSome, icon, wrap } from "../../lib/text/style.ts"
 import { createCourseIfMissing } from "./grade/new-course.ts"
 
 const scripts = "workshop/teach/integrations/gradescope"
@@ -62,6 +62,26 @@ export async function gradescope(
   zip.writeZip(file)
 
   print(`${icon.pass} ${bold(file)} grades ${formatProjects(projects)}, with ${formatList([...packed.keys()])}`)
+  print(wrap(describeContainer(course.settings, projects), 0))
+}
+
+/** What `grade` itself needs, beside the submission. */
+const ownMemoryMiB = 512
+
+/** In minutes. Gradescope allows no more than the maximum. */
+const timeouts = { step: 10, max: 40 }
+
+/** Gradescope's defaults are 768 MB and 10 minutes, and a run that it stops gets 0 points and no feedback. */
+function describeContainer({ limits }: Settings, projects: readonly Stage[]): string {
+  const gigabytes = Math.ceil((10 * (limits.memoryMiB + ownMemoryMiB)) / 1024) / 10
+
+  // A project that does badly on the reference solutions runs again, on the student's own earlier projects.
+  const longestMinutes = (2 * projects.length * limits.seconds) / 60
+  const minutes = timeouts.step * (Math.floor(longestMinutes / timeouts.step) + 1)
+
+  const advice = `In the assignment's "Autograder Settings", choose a container with at least ${gigabytes} GB and one CPU, and a timeout of ${Math.min(minutes, timeouts.max)} minutes.`
+  if (minutes <= timeouts.max) return advice
+  return `${advice} That is Gradescope's longest, and a submission that hangs can need more, so split the assignment, or lower "seconds" in ${courseFiles.settings}.`
 }
 
 /**

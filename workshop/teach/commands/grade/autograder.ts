@@ -64,7 +64,7 @@ export async function gradeInAutograder(
 
     const result = identity
       ? toClassroom50(identity, row.projects, settings.bonusPercent, new Date())
-      : toGradescope(gradebook, row, work.countedBefore ?? [])
+      : toGradescope(gradebook, row, work)
     writeAtomically(file, formatJson(result))
     return !isPending
   } catch (error) {

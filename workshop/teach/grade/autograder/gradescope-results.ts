@@ -1,4 +1,5 @@
 /** Formats a result as Gradescope's `results.json`: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
+import type { EarlierSubmissions } from "../collect/gradescope.ts"
 import type { CountedBefore } from "../collect/source.ts"
 import { formatFeedback, formatOverview, formatProjectFeedback } from "../out/feedback.ts"
 import { formatOutcome, formatProjectHeading } from "../out/sentences.ts"
@@ -11,14 +12,18 @@ import { formatTime } from "../settings/times.ts"
 
 /**
  * Returns the contents of the file, with a test for each project. As in a course folder, the best submission counts.
- * The earlier ones are known from the notes that we left in their results.
+ * Gradescope hands back only the latest earlier results, so each result passes on our notes about the best so far. A run
+ * that is killed loses them, and then the earlier totals are all that is left.
  */
-export function toGradescope(gradebook: Gradebook, row: Row, countedBefore: readonly CountedBefore[]): object {
+export function toGradescope(gradebook: Gradebook, row: Row, before: EarlierSubmissions): object {
+  const { countedBefore = [], bestEarlierScore = 0 } = before
   const { settings } = gradebook
 
   // What was printed stays hidden, since an error can name the instructor's files.
   const display = { output_format: "md", visibility: "visible", stdout_visibility: "hidden" }
-  if (row.total.outcome.kind === "pending") return { output: formatFeedback(gradebook, row), ...display }
+  if (row.total.outcome.kind === "pending") {
+    return { output: formatFeedback(gradebook, row), ...display, extra_data: { notes: countedBefore } }
+  }
 
   const tests = row.projects.map((score) => {
     const { project } = score
@@ -44,9 +49,13 @@ export function toGradescope(gradebook: Gradebook, row: Row, countedBefore: read
   const total = totalOf(projects)
   const handedIn = projects.filter(({ outcome }) => outcome.score !== undefined)
 
+  const score = handedIn.length > 0 ? totalOf(handedIn).outcome.score : undefined
+  const isEarlierBetter = bestEarlierScore > (score ?? 0)
+  const aboutEarlier = `An earlier submission counts, because it has earned ${bestEarlierScore} points. The following is about this one.\n\n`
+
   return {
-    score: handedIn.length > 0 ? totalOf(handedIn).outcome.score : undefined,
-    output: formatOverview(gradebook, { ...row, projects, total }),
+    score: isEarlierBetter ? bestEarlierScore : score,
+    output: (isEarlierBetter ? aboutEarlier : "") + formatOverview(gradebook, { ...row, projects, total }),
     ...display,
     tests: tests.map(({ test }) => test),
   }

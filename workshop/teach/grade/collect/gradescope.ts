@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
-import { parse } from "yaml"
+import { parseAllDocuments } from "yaml"
 import * as z from "zod"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { messageOf, oneLine } from "../../../lib/text/style.ts"
@@ -45,24 +45,33 @@ const numeric = z.union([
  */
 const countedBefore = z.object({ project: numeric, submission: z.string(), time: numeric, share: numeric })
 
-const testResult = z.object({ extra_data: countedBefore })
+/** The score that Gradescope has for a submission. One that has failed to run may have none. */
+const shownScore = numeric.catch(0)
 
-/** Extracts these notes from a `results.json`. The results of other autograders have none. */
-const notesInResults = z
-  .object({ tests: z.array(z.unknown()) })
-  .transform(({ tests }) => tests.flatMap((test) => testResult.safeParse(test).data?.extra_data ?? []))
-  .catch([])
+const testResult = z.object({ score: shownScore, extra_data: countedBefore.optional().catch(undefined) })
 
-const exported = z.record(
-  z.string(),
-  z.object({
-    ":submitters": z
-      .array(z.object({ ":name": optionalText, ":sid": optionalText, ":email": optionalText }))
-      .default([]),
-    ":created_at": rubyTime.optional(),
-    ":results": notesInResults.default([]),
-  }),
-)
+/**
+ * What we need of a `results.json`. The results of other autograders have no notes. Ours are with their projects'
+ * tests, except in a result without a score, which must have no tests.
+ */
+const results = z
+  .object({
+    tests: z.array(testResult).catch([]),
+    extra_data: z.object({ notes: z.array(countedBefore) }).catch({ notes: [] }),
+  })
+  .transform(({ tests, extra_data }) => ({
+    notes: [...extra_data.notes, ...tests.flatMap((test) => test.extra_data ?? [])],
+    sumOfTests: tests.reduce((sum, { score }) => sum + score, 0),
+  }))
+  .catch({ notes: [], sumOfTests: 0 })
+
+const exportedSubmission = z.object({
+  ":submitters": z.array(z.object({ ":name": optionalText, ":sid": optionalText, ":email": optionalText })).default([]),
+  ":created_at": rubyTime.optional(),
+  ":results": results,
+})
+
+const exported = z.record(z.string(), exportedSubmission)
 
 /** The YAML tags for Base64. Ruby writes some texts in Base64, for example names with accents. */
 const binaryTags = ["!binary", "tag:yaml.org,2002:binary"].map((tag) => ({
@@ -70,9 +79,18 @@ const binaryTags = ["!binary", "tag:yaml.org,2002:binary"].map((tag) => ({
   resolve: (text: string) => Buffer.from(text, "base64").toString(),
 }))
 
-/** Parses YAML. With the failsafe schema, every value is a string, so an id keeps its leading zeros. */
-const parseYaml = (text: string): unknown =>
-  parse(text, { schema: "failsafe", customTags: binaryTags, logLevel: "error", maxAliasCount: -1 })
+/**
+ * Merges the documents in a YAML file, since some exports have `...` between the submissions. With the failsafe schema,
+ * every value is a string, so an id keeps its leading zeros.
+ */
+function parseYaml(text: string): unknown {
+  const documents = parseAllDocuments(text, { schema: "failsafe", customTags: binaryTags, logLevel: "error" })
+
+  const [error] = documents.flatMap(({ errors }) => errors)
+  if (error) throw error
+
+  return Object.assign({}, ...documents.map((document): unknown => document.toJS({ maxAliasCount: -1 })))
+}
 
 function readMetadata<T>(file: string, schema: z.ZodType<T>, parseText: (text: string) => unknown): T {
   try {
@@ -101,7 +119,7 @@ export function findInExport(path: string): Source {
     const authors = people.map((person, i) =>
       isOnlyName(person, everyone) ? { ...person, id: `${name}.${i + 1}` } : person,
     )
-    const found = { authors, time: about[":created_at"], countedBefore: about[":results"] }
+    const found = { authors, time: about[":created_at"], countedBefore: about[":results"].notes }
 
     if (folders.has(name)) return { ...found, folder: join(path, name) }
     return { ...found, folder: join(path, ".missing"), incomplete: `the export has no folder ${name}` }
@@ -120,14 +138,20 @@ export const autograderMetadata = "submission_metadata.json"
 const forAutograder = z.object({
   created_at: z.iso.datetime({ offset: true }),
   users: z.array(z.object({ name: optionalText, sid: optionalText, email: optionalText })).default([]),
-  previous_submissions: z.array(z.object({ results: notesInResults.default([]) })).default([]),
+  previous_submissions: z.array(z.object({ score: shownScore, results })).default([]),
 })
+
+/** What Gradescope tells an autograder about the student's earlier submissions. */
+export interface EarlierSubmissions extends Pick<FoundWork, "countedBefore"> {
+  /** The best total among them. */
+  readonly bestEarlierScore?: number
+}
 
 /**
  * Finds the submission in an autograder. Its folder is next to the metadata `file`. When an instructor tests the
  * autograder, the metadata lists no users.
  */
-export function findInAutograder(file: string): FoundWork {
+export function findInAutograder(file: string): FoundWork & EarlierSubmissions {
   const { created_at, users, previous_submissions } = readMetadata(file, forAutograder, JSON.parse)
   const folder = resolve(dirname(file), "submission")
   if (!existsSync(folder)) throw new UsageError(`${file}: expected the student's files in ${folder}`)
@@ -135,8 +159,9 @@ export function findInAutograder(file: string): FoundWork {
   const people = users.map(({ name, sid, email }) => toPerson(name, sid, email, "submission"))
   if (people.length === 0) people.push(toPerson(null, null, null, "submission"))
 
-  const countedBefore = previous_submissions.flatMap(({ results }) => results)
-  return { authors: people, folder, time: Date.parse(created_at), countedBefore }
+  const countedBefore = previous_submissions.flatMap(({ results }) => results.notes)
+  const bestEarlierScore = Math.max(0, ...previous_submissions.map(({ score }) => score))
+  return { authors: people, folder, time: Date.parse(created_at), countedBefore, bestEarlierScore }
 }
 
 function toPerson(name: string | null, id: string | null, email: string | null, fallbackName: string): Person {

@@ -59,7 +59,7 @@ test("a state without a number changes nothing in Canvas, and holds back no othe
 
 test("Gradescope gets the reason for an unreadable upload, and no score", () => {
   const { gradebook, row } = gradeTests({ 4: [] }, "", { unreadable: "a.7z cannot be read" })
-  const results = JSON.stringify(toGradescope(gradebook, row, []))
+  const results = JSON.stringify(toGradescope(gradebook, row, {}))
 
   expect(results).toContain("a.7z cannot be read")
   expect(results).not.toContain('"score"')

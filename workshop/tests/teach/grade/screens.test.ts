@@ -152,6 +152,6 @@ describe("the feedback", () => {
     const { gradebook, row } = gradeTests({ 4: resultWith(10).tests }, due, { time: twoDaysLate })
     const earlier = { project: 4, submission: "a", time: Date.parse("2027-02-05T12:00Z"), share: 0.9 }
 
-    expect(toGradescope(gradebook, row, [earlier])).toMatchSnapshot()
+    expect(toGradescope(gradebook, row, { countedBefore: [earlier] })).toMatchSnapshot()
   })
 })

@@ -1,0 +1,40 @@
+/** Tests what we read from Gradescope's metadata, and that its autograder never forgets a student's best score. */
+import { join } from "node:path"
+import { expect, test } from "vitest"
+import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
+import { findInAutograder, findInExport } from "../../../teach/grade/collect/gradescope.ts"
+import { gradeTests, resultWith } from "../../helpers/course.ts"
+import { makeFolder } from "../../helpers/folder.ts"
+
+const time = "2027-02-05T12:00:00Z"
+
+/** The results for a submission that passes some of ten tests, or for an upload that cannot be read. */
+function resultsOf(passing: number | "unreadable", previous: readonly object[]): object {
+  const metadata = JSON.stringify({ created_at: time, previous_submissions: previous })
+  const folder = makeFolder({ "submission_metadata.json": metadata, "submission/index.ts": "" })
+
+  const { gradebook, row } =
+    passing === "unreadable"
+      ? gradeTests({ 4: [] }, "", { unreadable: "a.7z cannot be read" })
+      : gradeTests({ 4: resultWith(passing).tests }, "", { time: Date.parse(time) })
+  return toGradescope(gradebook, row, findInAutograder(join(folder, "submission_metadata.json")))
+}
+
+test("an upload without a score passes on the notes about the best one", () => {
+  const unreadable = resultsOf("unreadable", [{ score: 10, results: resultsOf(10, []) }])
+  expect(resultsOf(5, [{ score: null, results: unreadable }])).toMatchObject({ score: 10, tests: [{ score: 10 }] })
+})
+
+test("after a run that was killed, the best earlier total still counts", () => {
+  const previous = [{ score: "10.0" }, { score: 0, results: null }]
+
+  expect(resultsOf(5, previous)).toMatchObject({ score: 10, tests: [{ score: 5 }] })
+  expect(resultsOf(5, [{ score: 4 }])).toMatchObject({ score: 5 })
+})
+
+test("an export may have a document for each submission", () => {
+  const about = (n: number): string => `submission_${n}:\n  :submitters:\n  - :name: Student ${n}\n`
+  const { work } = findInExport(makeFolder({ "submission_metadata.yml": `---\n${about(1)}...\n${about(2)}...\n` }))
+
+  expect(work.map(({ authors }) => authors[0]?.student)).toEqual(["Student 1", "Student 2"])
+})
