@@ -1,10 +1,10 @@
 /** Reads and writes CSV files, in the variations that spreadsheets and online forms use. */
-import { isUtf8 } from "node:buffer"
-import { existsSync, readFileSync, statSync } from "node:fs"
 import { parse } from "csv-parse/sync"
 import { stringify } from "csv-stringify/sync"
 import { UsageError } from "../lib/usage-error.ts"
-import { messageOf } from "../lib/text/style.ts"
+import { clip, messageOf, oneLine } from "../lib/text/style.ts"
+
+export { readText } from "./text-files.ts"
 
 export type CsvRow = readonly (string | number)[]
 
@@ -19,54 +19,135 @@ export function formatCsv(rows: readonly CsvRow[]): string {
  */
 export const formatSpreadsheet = (rows: readonly CsvRow[]): string => `\ufeff${formatCsv(rows)}`
 
-/**
- * Reads a file in any encoding that a spreadsheet or an editor saves text in.
- * @throws UsageError if it is missing, or not text
- */
-export function readText(file: string): string {
-  if (!existsSync(file) || !statSync(file).isFile()) throw new UsageError(`${file}: no such file`)
+export type Cells = readonly string[]
 
-  const bytes = readFileSync(file)
-  const text = new TextDecoder(guessEncoding(bytes)).decode(bytes)
-  if (text.includes("\0")) throw new UsageError(`${file}: expected text. Save a spreadsheet as CSV`)
-  return text.replace(/\r\n?/g, "\n")
+/** A row that is not empty. */
+export interface TableRow {
+  /** The number that a spreadsheet shows beside it. */
+  readonly number: number
+  readonly cells: Cells
 }
 
-function guessEncoding(bytes: Buffer): string {
-  const hasUtf16ByteOrderMark = bytes[0] === 0xff && bytes[1] === 0xfe
-  if (hasUtf16ByteOrderMark) return "utf-16le"
-  return isUtf8(bytes) ? "utf-8" : "windows-1252"
+export interface Table {
+  /** The names of the columns. Empty if no row has them, and each line is then one cell, unless it has tabs. */
+  readonly heading: Cells
+  /** The rows below the heading, without comments and without repetitions of the heading. */
+  readonly rows: readonly TableRow[]
 }
 
-/** Returns the separator that is most frequent in the first line, outside quotes. */
-function guessDelimiter(text: string): string {
-  const unquoted = text.replace(/"[^"]*"/g, "")
-  const [heading = ""] = unquoted.trimStart().split("\n")
-  const [delimiter = ","] = [",", ";", "\t"].toSorted((a, b) => heading.split(b).length - heading.split(a).length)
-  return delimiter
-}
+/** The tab comes first, so that it is used for a single column, in which "Lovelace, Ada" is one cell. */
+const delimiters = ["\t", ",", ";"]
+
+/** Titles and comments take a few rows at most, and a heading that sorting has moved can be anywhere in a class. */
+const rowsSearched = 2_000
+
+export const filledIn = (cells: Cells): Cells => cells.filter((cell) => cell !== "")
 
 /** The apostrophe that `formatCsv` puts before a formula. */
 const formulaEscape = /^'(?=[=+\-@])/
 
-/**
- * Parses CSV into rows of cells. Commas, semicolons or tabs may separate the cells: whichever is most frequent in the
- * first line.
- * @throws UsageError
- */
-export function parseCsv(file: string, text: string): readonly (readonly string[])[] {
-  const delimiter = guessDelimiter(text)
+/** Some exports write `="007"`, so that a spreadsheet keeps the zeros. */
+const textFormula = /^="(.*)"$/
 
+/** @param isTrial  whether the delimiter may be the wrong one, with which the quotes need not make sense */
+function parseRows(text: string, delimiter: string, isTrial = false): readonly TableRow[] {
+  const records = parse(text, {
+    delimiter,
+    bom: true,
+    ltrim: delimiter !== "\t",
+    relax_column_count: true,
+    relax_quotes: true,
+    ...(isTrial && { skip_records_with_error: true, to: rowsSearched }),
+  })
+
+  const toText = (cell: string): string => cell.trim().replace(formulaEscape, "").replace(textFormula, "$1")
+  const rows = records.map((cells, i) => ({ number: i + 1, cells: cells.map(toText) }))
+  return rows.filter(({ cells }) => filledIn(cells).length > 0)
+}
+
+function parseOrRefuse(file: string, text: string, delimiter: string): readonly TableRow[] {
   try {
-    const rows = parse(text, {
-      delimiter,
-      bom: true,
-      relax_column_count: true,
-      relax_quotes: true,
-      skip_empty_lines: true,
-    })
-    return rows.map((row) => row.map((cell) => cell.replace(formulaEscape, "").trim()))
+    return parseRows(text, delimiter)
   } catch (error) {
     throw new UsageError(`${file}: expected CSV: ${messageOf(error)}`)
   }
+}
+
+/**
+ * Parses a table that we have written, and that a spreadsheet may have saved again with another delimiter.
+ * @throws UsageError
+ */
+export function parseCsv(file: string, text: string): readonly Cells[] {
+  const widthWith = (delimiter: string): number => parseRows(text, delimiter, true)[0]?.cells.length ?? 0
+  const [widest = ","] = delimiters.toSorted((a, b) => widthWith(b) - widthWith(a))
+  return parseOrRefuse(file, text, widest).map(({ cells }) => cells)
+}
+
+/** What a spreadsheet saves for a formula that has failed, or for a column that is too narrow. */
+export const spreadsheetError = /^#(N\/A|[A-Z/0]+[!?]|#{2,})$/
+
+/** A `#` alone is the heading of a column that numbers the rows. */
+function isComment({ cells }: TableRow): boolean {
+  const [first = "", ...others] = cells
+  if (filledIn(others).length === 0) return first.startsWith("#")
+  return /^#./.test(first) && !spreadsheetError.test(first)
+}
+
+/** Names a row in a message, by its number and its beginning. */
+export function formatRow(file: string, { number, cells }: TableRow): string {
+  return `${file}, row ${number} ("${oneLine(clip(filledIn(cells).join(", "), 40))}")`
+}
+
+/**
+ * Parses a table that a person has made. Its heading is the row with the most names of columns that we know, with
+ * whichever delimiter.
+ * @param countKnown  how many of a row's cells name a column
+ * @throws UsageError if a row could be lost or misread
+ */
+export function parseTable(file: string, text: string, countKnown: (cells: Cells) => number): Table {
+  const candidates = delimiters.flatMap((delimiter) => {
+    const rows = parseRows(text, delimiter, true).filter((row) => !isComment(row))
+    return rows.map((row) => ({ ...row, delimiter, known: countKnown(row.cells) }))
+  })
+  const [found] = candidates.filter(({ known }) => known > 0).toSorted((a, b) => b.known - a.known)
+
+  const all = parseOrRefuse(file, text, found?.delimiter ?? "\t").filter((row) => !isComment(row))
+  if (!found) return { heading: [], rows: all }
+
+  const heading = found.cells
+  const isRepetition = ({ cells }: TableRow): boolean =>
+    heading.every((title, i) => title.toLowerCase() === (cells[i] ?? "").toLowerCase())
+  const rows = all.filter((row) => row.number > found.number && !isRepetition(row))
+
+  const misplaced = all.find((row) => row.number < found.number && !isTitle(row, heading, rows))
+  if (misplaced) {
+    throw new UsageError(
+      `${formatRow(file, misplaced)}: this is above the headings in row ${found.number}. If it is a student's, move it below them, and otherwise delete it`,
+    )
+  }
+
+  for (const row of rows) {
+    if (filledIn(row.cells.slice(heading.length)).length > 0) {
+      throw new UsageError(
+        `${formatRow(file, row)}: more cells than headings. Put quotes around a text that has a comma or a semicolon`,
+      )
+    }
+    if (countKnown(row.cells) > 1) {
+      throw new UsageError(
+        `${formatRow(file, row)}: these headings differ from those in row ${found.number}. Give all rows the same columns`,
+      )
+    }
+  }
+
+  return { heading, rows }
+}
+
+/** Whether a row above the heading is unlike those below it: it has fewer cells, and no id or address. */
+function isTitle({ cells }: TableRow, heading: Cells, below: readonly TableRow[]): boolean {
+  const [first = "", ...others] = filledIn(cells)
+  if (first.endsWith(":") || first.startsWith("sep=")) return true
+  if (others.length === 0) return filledIn(heading).length > 1
+
+  const widths = below.map((row) => filledIn(row.cells).length).filter((width) => width > 1)
+  return widths.every((width) => width > others.length + 1) && !cells.some((cell) => /@|^\S*\d$/.test(cell))
 }

@@ -9,9 +9,10 @@ import { UsageError } from "../../lib/usage-error.ts"
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import { rightAnswers } from "../../exam/grading.ts"
 import { answerFieldsOf, pointsField, type ExamAnswers, type ExamQuestion } from "../../exam/questions.ts"
-import { formatSpreadsheet, parseCsv, readText } from "../csv.ts"
+import { formatSpreadsheet, parseTable, type Cells } from "../csv.ts"
+import { isLabelRow, isNameKind, kindOf, nameReaderFor, requireIntactIdentity } from "../people/columns.ts"
 import { formatPerson } from "../people/person.ts"
-import { headings } from "../people/class-list.ts"
+import { readText } from "../text-files.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
 
 /** The contents of one row of a table, or of one text file. */
@@ -84,6 +85,11 @@ interface Cell {
   text: string
 }
 
+const codeLabel = /^(paper|code|paper[ _]code)$/i
+
+/** A login is not among these, since an exam does not know the students' logins. */
+const isAboutStudent = (label: string): boolean => ![undefined, "login"].includes(kindOf(label))
+
 /** Captures a question's number, the letter of its part, and the rest. */
 const questionLabel = /^(?:question|q)?\s*(\d+) ?([a-z])?\b(.*)$/is
 
@@ -95,8 +101,8 @@ const labelledLine = /^\s*((?:question|q)?\s*\d+ ?[a-z]?\)?(?: points)?|[a-z ]+)
  * @throws UsageError if the exam has no such field
  */
 function parseLabel(text: string, location: string, { papers: [{ questions }] }: Exam): Label {
-  if (/^(paper|code|paper code)$/i.test(text)) return { kind: "code" }
-  if (Object.values(headings).some((pattern) => pattern.test(text))) return { kind: "who" }
+  if (codeLabel.test(text)) return { kind: "code" }
+  if (isAboutStudent(text)) return { kind: "who" }
 
   const [, number, part = "", rest = ""] = questionLabel.exec(text) ?? []
   if (number === undefined) return { kind: "other" }
@@ -136,27 +142,29 @@ function toEntry(location: string, cells: readonly Cell[]): AnswerEntry {
 }
 
 function entriesInTable(file: string, text: string, exam: Exam): readonly AnswerEntry[] {
-  const [heading = [], ...rows] = parseCsv(file, text)
-  const labels = heading.map((title) => parseLabel(title, file, exam))
+  // The questions' headings would not do for finding the row, since answers and points can look the same.
+  const countKnown = (cells: Cells) => cells.filter((cell) => codeLabel.test(cell) || isAboutStudent(cell)).length
+  const table = parseTable(file, text, countKnown)
+  const { heading, rows } = table
 
-  const hasAnswers = labels.some(({ kind }) => kind === "field")
-  const identifiesStudents = labels.some(({ kind }) => kind === "code" || kind === "who")
-  if (!hasAnswers || !identifiesStudents) {
+  const labels = heading.map((title) => parseLabel(title, file, exam))
+  if (!labels.some(({ kind }) => kind === "field")) {
     const fields = formatList(neededFields(exam.papers[0].questions))
-    throw new UsageError(`${file}: expected a first line with "paper", "student", "id" or "email", and with ${fields}`)
+    throw new UsageError(`${file}: expected a line with "paper", "student", "id" or "email", and with ${fields}`)
   }
 
-  return rows.map((row, i) => {
-    const location = `${file}, row ${i + 2}` // the heading is row 1
-    if (row.slice(labels.length).some((cell) => cell !== "")) {
-      throw new UsageError(
-        `${location}: more cells than headings. Put quotes around an answer that has a comma or a semicolon`,
-      )
-    }
+  const nameIn = nameReaderFor(table)
+  const isPartOfName = (column: number): boolean => isNameKind(kindOf(heading[column] ?? ""))
 
-    const cells = labels.map((label, column) => ({ label, text: row[column] ?? "" }))
-    return toEntry(location, cells)
-  })
+  return rows
+    .filter(({ cells }) => !isLabelRow(cells))
+    .map((row) => {
+      requireIntactIdentity(file, heading, row)
+
+      const name: Cell = { label: { kind: "who" }, text: nameIn(row.cells) ?? "" }
+      const cells = labels.map((label, column) => ({ label, text: row.cells[column] ?? "" }))
+      return toEntry(`${file}, row ${row.number}`, [name, ...cells.filter((_, column) => !isPartOfName(column))])
+    })
 }
 
 /**

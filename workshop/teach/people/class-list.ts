@@ -1,46 +1,53 @@
 /** Reads a list of students, as an instructor writes it or as a platform exports it. */
 import { UsageError } from "../../lib/usage-error.ts"
 import { formatSome, oneLine } from "../../lib/text/style.ts"
-import { parseCsv, readText } from "../csv.ts"
+import { filledIn, formatRow, parseTable, type Cells, type Table, type TableRow } from "../csv.ts"
+import { readText } from "../text-files.ts"
+import {
+  idIn,
+  isLabelRow,
+  isNameKind,
+  kindOf,
+  nameReaderFor,
+  requireIntactIdentity,
+  textsIn,
+  type ColumnKind,
+} from "./columns.ts"
 import { formatPerson, isSamePerson, type Person } from "./person.ts"
 
-/** The headings that `grades.csv`, Gradescope, Moodle, Canvas and common forms use. */
-export const headings = {
-  name: /^(student|name|(full|student|your) name)$/i,
-  id: /^(s?id|identifier|student[ _]?(id|number)|id number)$/i,
-  email: /^e-?mail( address)?$/i,
-} as const
-
 export const moodleTimeHeading = "Last modified (submission)"
-
-const firstName = /^(first|given) ?name$/i
-const lastName = /^(last ?name|family name|surname)$/i
-const loginHeading = /^(SIS Login ID|login|user ?name|github([ _](login|username))?)$/i
 
 interface ClassListRow {
   readonly person: Person
   /** What else identifies the student, such as a login. */
   readonly otherIds: readonly string[]
   /** The row as it is in the file. */
-  readonly cells: readonly string[]
+  readonly cells: Cells
 }
 
 export interface ClassList {
   /** The names of the columns. Empty if the file has only a name on each line. */
-  readonly heading: readonly string[]
+  readonly heading: Cells
   readonly rows: readonly ClassListRow[]
+  /** The row in which Canvas's gradebook has each assignment's maximum. */
+  readonly pointsPossible?: Cells | undefined
 }
 
+export const toPlainRow = (person: Person): ClassListRow => ({ person, otherIds: [], cells: [] })
+
+/** @throws UsageError */
+export const readClassList = (file: string): ClassList => parseClassList(file, readText(file))
+
 /**
- * Reads a class list. The file has either a name on each line, or a table whose first line names its columns.
+ * Parses a class list, which has either a name on each line, or a table with a row that names its columns.
  * @throws UsageError
  */
-export function readClassList(file: string): ClassList {
-  const text = readText(file).replace(/^#.*$/gm, "") // without comments
-  const [heading = [], ...table] = hasHeading(text) ? parseCsv(file, text) : []
-  if (heading.length > 0) requireKnownColumns(file, heading, table)
+export function parseClassList(file: string, text: string): ClassList {
+  const table = parseTable(file, text, (cells) => new Set(cells.flatMap((cell) => kindOf(cell) ?? [])).size)
+  const { heading } = table
 
-  const rows = heading.length > 0 ? rowsInTable(heading, table) : peopleInLines(file, text).map(toPlainRow)
+  if (heading.length <= 1) requireOneColumn(file, table)
+  const rows = heading.length > 0 ? rowsInTable(file, table) : rowsInLines(file, table.rows)
 
   const people = rows.map(({ person }) => person)
   if (people.length === 0) throw new UsageError(`${file}: no students found; expected one on each line`)
@@ -52,94 +59,128 @@ export function readClassList(file: string): ClassList {
     )
   }
 
-  return { heading, rows }
-}
-
-export const toPlainRow = (person: Person): ClassListRow => ({ person, otherIds: [], cells: [] })
-
-function hasHeading(text: string): boolean {
-  const firstLine = /.+/.exec(text)?.[0] ?? ""
-  const cells = firstLine.split(/[,;\t]/).map((cell) => cell.replaceAll('"', "").trim())
-  const patterns = [...Object.values(headings), lastName, loginHeading]
-  return patterns.some((pattern) => cells.some((cell) => pattern.test(cell)))
+  return { heading, rows, pointsPossible: table.rows.find(({ cells }) => cells[0] === pointsLabel)?.cells }
 }
 
 const howToNameColumns =
   'Add a first line that names the columns, or change its headings: "name" (or "first name" and "last name"), and if it has them, "id", "email" and "login". Other columns may have any heading. From Moodle or Canvas, download the file in English instead'
 
 /**
- * Knowing one heading is not enough. Moodle's German worksheet has "ID", for example, and would give a class whose
- * students are all called "Teilnehmer/in" and have no addresses.
+ * Matches a line that seems to have several columns. A comma counts as a separator only if no space follows it, or if
+ * the line also has a digit or an @, since "Lovelace, Ada" is one name.
  */
-function requireKnownColumns(file: string, heading: readonly string[], table: readonly (readonly string[])[]): void {
-  const has = (pattern: RegExp): boolean => heading.some((title) => pattern.test(title))
-  const known = [...Object.values(headings), firstName, lastName, loginHeading, /^(SIS User|Integration) ID$/]
-  const unknown = heading.filter((title) => title !== "" && !known.some((pattern) => pattern.test(title)))
+const severalColumns = /[\t;]|,(\S|$)|,.*[\d@]|[\d@].*,/
 
-  // Unlike a section or a status, a name or an address is different for nearly every student.
-  const hasUnknownColumnOf = (pattern: RegExp): boolean =>
-    unknown.some((title) => {
-      const texts = table.map((cells) => cells[heading.indexOf(title)] ?? "")
-      return new Set(texts.filter((text) => pattern.test(text))).size > table.length / 2
-    })
+function requireOneColumn(file: string, { rows }: Table): void {
+  const suspect = rows.map(({ cells }) => filledIn(cells).join("\t")).find((line) => severalColumns.test(line))
+  if (suspect !== undefined) {
+    throw new UsageError(`${file}: "${oneLine(suspect)}" seems to have several columns. ${howToNameColumns}`)
+  }
+}
 
-  const mayMissNames = ![headings.name, firstName, lastName].some(has) && hasUnknownColumnOf(/^\p{L}[^\d@]+$/u)
-  const missesAddresses = !has(headings.email) && hasUnknownColumnOf(/^\S+@\S+$/)
-  if (!mayMissNames && !missesAddresses) return
+function rowsInLines(file: string, lines: readonly TableRow[]): readonly ClassListRow[] {
+  const rows = lines.filter(({ cells }) => !isLabelRow(cells, { mayBeTeam: true }))
 
-  const titles = formatSome(unknown.map((title) => `"${oneLine(title)}"`))
-  const what = mayMissNames ? "names" : "email addresses"
+  // An empty line sets a title apart, unless there are such lines among the names too.
+  const [first, ...others] = rows
+  const hasGapAfter = (i: number): boolean => (rows[i + 1]?.number ?? 0) > (rows[i]?.number ?? 0) + 1
+  if (first && others.length > 1 && hasGapAfter(0) && !others.some((_, i) => hasGapAfter(i + 1))) {
+    throw new UsageError(
+      `${formatRow(file, first)}: if this is a title, delete it. If it is a student, delete the empty line below it`,
+    )
+  }
+
+  const names = rows.flatMap(({ cells }) => textsIn(["name"], filledIn(cells), "name"))
+  return names.map((student) => toPlainRow({ student, id: null, email: null }))
+}
+
+/** Canvas's gradebook has a row with the assignments' points, and one for the account behind "Student View". */
+const pointsLabel = "Points Possible"
+const notStudents = [pointsLabel, "Student, Test"]
+
+function rowsInTable(file: string, all: Table): readonly ClassListRow[] {
+  const { heading } = all
+  const isWide = ({ cells }: TableRow): boolean => filledIn(cells).length > 1
+  const hasOnlyNames = !all.rows.some((row) => isWide(row) && !isLabelRow(row.cells))
+
+  const table = { heading, rows: all.rows.filter(({ cells }) => !isLabelRow(cells, { mayBeTeam: hasOnlyNames })) }
+  requireKnownColumns(file, table)
+
+  const nameIn = nameReaderFor(table)
+  const areMostWide = table.rows.filter(isWide).length > table.rows.length / 2
+
+  return table.rows.flatMap((row) => {
+    const student = toRow(heading, row.cells, nameIn(row.cells))
+    if (student === undefined || notStudents.includes(student.person.student)) return []
+
+    requireIntactIdentity(file, heading, row)
+    if (areMostWide && !isWide(row)) requireStudent(file, heading, row)
+
+    const { email } = student.person
+    if (email !== null && !email.includes("@")) {
+      throw new UsageError(`${formatRow(file, row)}: expected an email address, but that column has "${email}"`)
+    }
+    return [student]
+  })
+}
+
+function toRow(heading: Cells, cells: Cells, name: string | undefined): ClassListRow | undefined {
+  const textsOf = (kind: ColumnKind): Cells => textsIn(heading, cells, kind)
+
+  // Canvas has no column for emails, but many universities use them as logins.
+  const [login] = textsOf("login")
+  const email = textsOf("email")[0] ?? (login?.includes("@") ? login : null)
+  const id = idIn(heading, cells) ?? null
+
+  const student = name ?? email ?? id ?? login
+  if (student === undefined) return undefined
+  return { person: { student, id, email }, otherIds: [...textsOf("otherId"), ...textsOf("login")], cells }
+}
+
+/** Two or more words of letters, of which the last is more than an initial. */
+const wholeName = /^[\p{L}\p{M}'’.,-]+( [\p{L}\p{M}'’.,-]+)* \p{Lu}[\p{L}\p{M}'’.-]+$/u
+
+/** A row with a single cell, among rows that have more, is often a remark or the title of a section. */
+function requireStudent(file: string, heading: Cells, row: TableRow): void {
+  const [text = ""] = filledIn(row.cells)
+  const kind = kindOf(heading[row.cells.indexOf(text)] ?? "")
+  if (kind === "name" ? wholeName.test(text) : /^\S*[\d@]\S*$/.test(text)) return
+
   throw new UsageError(
-    `${file}: cannot tell which column has the students' ${what}, among ${titles}. ${howToNameColumns}`,
+    `${formatRow(file, row)}: unlike the other rows, this has only one cell. If it is a student, add their id or email address, and otherwise delete it`,
   )
 }
 
 /**
- * Matches a line that seems to have several columns. A comma counts as a separator only if no space follows it, or if
- * the line also has a digit or an @, since "Lovelace, Ada" is one name.
+ * Knowing one heading is not enough. Moodle's German worksheet has "ID", for example, and would give a class whose
+ * students are all called "Teilnehmer/in" and have no addresses.
  */
-const severalColumns = /[\t;]|,\S|,.*[\d@]|[\d@].*,/
+function requireKnownColumns(file: string, { heading, rows }: Table): void {
+  const kinds = heading.map(kindOf)
+  const unknown = [...heading.keys()].filter((column) => kinds[column] === undefined)
+  const textsAt = (column: number): Cells => rows.map(({ cells }) => cells[column] ?? "")
 
-function peopleInLines(file: string, text: string): readonly Person[] {
-  const names = text
-    .split("\n")
-    .map((line) => line.trim())
-    .filter((name) => name !== "")
+  // Unlike a section or a status, a name or an address is different for nearly every student.
+  const isColumnOf = (pattern: RegExp) => (column: number) =>
+    new Set(textsAt(column).filter((text) => pattern.test(text))).size > rows.length / 2
 
-  const suspect = names.find((name) => severalColumns.test(name))
-  if (suspect !== undefined) {
-    throw new UsageError(`${file}: "${oneLine(suspect)}" seems to have several columns. ${howToNameColumns}`)
+  function refuse(what: string, columns: readonly number[]): never {
+    const titles = formatSome(columns.map((column) => `"${oneLine(heading[column] ?? "")}"`))
+    throw new UsageError(
+      `${file}: cannot tell which column has the students' ${what}, among ${titles}. ${howToNameColumns}`,
+    )
   }
 
-  return names.map((name) => ({ student: oneLine(name), id: null, email: null }))
-}
+  const [nameColumn, ...moreNameColumns] = [...kinds.keys()].filter((i) => isNameKind(kinds[i]))
+  if (nameColumn === undefined && unknown.some(isColumnOf(/^\p{L}[^\d@]+$/u))) refuse("names", unknown)
+  if (!kinds.includes("email") && unknown.some(isColumnOf(/^\S+@\S+$/))) refuse("email addresses", unknown)
+  if (nameColumn === undefined || moreNameColumns.some((column) => kinds[column] !== kinds[nameColumn])) return
 
-function rowsInTable(heading: readonly string[], table: readonly (readonly string[])[]): readonly ClassListRow[] {
-  return table.flatMap((cells) => {
-    const row = toRow(heading, cells)
-    return row === undefined ? [] : [row]
-  })
-}
-
-/** Canvas's gradebook has a row with the assignments' points, and one for the account behind "Student View". */
-const notStudents = ["Points Possible", "Student, Test"]
-
-function toRow(heading: readonly string[], cells: readonly string[]): ClassListRow | undefined {
-  function cell(pattern: RegExp): string | null {
-    const column = heading.findIndex((title) => pattern.test(title))
-    return oneLine(cells[column] ?? "") || null
+  // If the names are single words, their other halves may be next to them, as with "Name" and "Vorname".
+  const isColumnOfWords = isColumnOf(/^\p{Lu}[\p{L}\p{M}'’-]+$/u)
+  const neighbours = [...unknown, ...moreNameColumns].filter((column) => Math.abs(column - nameColumn) === 1)
+  const halves = neighbours.filter(isColumnOfWords)
+  if (rows.length > 1 && isColumnOfWords(nameColumn) && halves.length > 0) {
+    refuse("first names, and which their last names", [nameColumn, ...halves])
   }
-
-  // Canvas has no column for emails, but many universities use them as logins.
-  const login = cell(loginHeading)
-  const email = cell(headings.email) ?? (login?.includes("@") ? login : null)
-
-  const id = cell(headings.id)
-  const joinedName = [cell(firstName), cell(lastName)].filter((part) => part !== null).join(" ")
-  const student = cell(headings.name) ?? (joinedName || (email ?? id ?? login))
-  if (student === null || notStudents.includes(student)) return undefined
-
-  const logins = cells.filter((text, i) => text !== "" && loginHeading.test(heading[i] ?? ""))
-  const otherIds = [cell(/^SIS User ID$/), cell(/^ID number$/i), ...logins].filter((other) => other !== null)
-  return { person: { student, id, email }, otherIds, cells }
 }

@@ -3,6 +3,7 @@ import { isUtf8 } from "node:buffer"
 import { readdirSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
 import AdmZip from "adm-zip"
+import iconv from "iconv-lite"
 import { Parser } from "tar"
 import { hasCode } from "../../../lib/files.ts"
 
@@ -132,7 +133,7 @@ function listZip(bytes: Buffer, unpacked: UnpackTotals): readonly SubmittedFile[
   return files.map((entry) => {
     const { attr, size, time } = entry.header
     const isLink = attr >>> 28 === symbolicLinkType
-    const storedPath = decodeName(entry.rawEntryName)
+    const storedPath = decodeName(entry.rawEntryName, "cp850") // as Windows writes it in western countries
     const path = storedPath.replaceAll("\\", "/") // some Windows programs write backslashes
     return { path, storedPath, size, time: time.getTime(), read: isLink ? null : () => readEntry(entry) }
   })
@@ -177,25 +178,18 @@ function hasIntactDirectory(bytes: Buffer, entries: readonly AdmZip.IZipEntry[])
   })
 }
 
-/** The letters starting at 0x80 in code pages 437 and 850. */
-const letters = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑ"
-
 /**
- * Decodes a file name. Windows archives use the machine's code page, but do not say which. A wrong guess still keeps
- * names distinct.
+ * Decodes a file name. One that is not UTF-8 does not say its code page, and is too short to tell. With the wrong one,
+ * names still stay distinct.
  */
-function decodeName(bytes: Uint8Array): string {
-  if (isUtf8(bytes)) return new TextDecoder().decode(bytes)
-
-  const isDosCodePage = bytes.every((byte) => byte < 0x80 + letters.length)
-  const text = new TextDecoder("windows-1252").decode(bytes)
-  return isDosCodePage ? [...bytes].map((byte, i) => letters[byte - 0x80] ?? text[i]).join("") : text
+function decodeName(bytes: Buffer, codePage: "cp850" | "latin1"): string {
+  return iconv.decode(bytes, isUtf8(bytes) ? "utf8" : codePage)
 }
 
 /** Returns the decoded name and the path of each entry. Paths are bytes, since they may not be valid UTF-8. */
 export function listFolder(folder: Buffer): readonly (readonly [name: string, path: Buffer])[] {
   const names = readdirSync(folder, "buffer").toSorted(Buffer.compare)
-  return names.map((name) => [decodeName(name), Buffer.concat([folder, Buffer.from("/"), name])])
+  return names.map((name) => [decodeName(name, "latin1"), Buffer.concat([folder, Buffer.from("/"), name])])
 }
 
 function listTar(bytes: Buffer, wanted: (path: string) => boolean, unpacked: UnpackTotals): readonly SubmittedFile[] {

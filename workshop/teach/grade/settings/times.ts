@@ -18,22 +18,39 @@ export function isTimeZone(name: string): boolean {
 
 export const machineTimeZone = (): string => Temporal.Now.timeZoneId()
 
-const timePattern = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?<offset>Z|[+-]\d\d:\d\d)?$/
+const datePattern = /(?<year>\d{4})[-/](?<month>\d\d?)[-/](?<day>\d\d?)/
+const clockPattern = /(?<hour>\d\d?)(?::(?<minute>\d\d)(?<seconds>:\d\d(?:\.\d+)?)?)?(?:\s?(?<half>[ap])\.?m\.?)?/
+const offsetPattern = /(?<offset>Z|[+-]\d\d:?\d\d)/
+const timePattern = new RegExp(
+  `^${datePattern.source}(?:T|,?\\s+)${clockPattern.source}\\s?${offsetPattern.source}?$`,
+  "i",
+)
 
 /**
- * Parses `2026-10-31 23:59` as a time in `timeZone`. A time with an offset, such as `2026-12-03T18:00:00Z`, keeps it.
+ * Parses `2026-10-31 23:59`, `2026-10-31 9:00` or `2026-10-31 11:59 PM` as a time in `timeZone`. A time with an offset,
+ * such as `2026-12-03T18:00:00Z`, keeps it.
  * @returns `undefined` for any other text, and for a time that the clocks skip or show twice
  */
 export function parseTime(text: string, timeZone: string): number | undefined {
-  const match = timePattern.exec(text)
-  if (!match) return undefined
+  const { year, month, day, hour, minute, seconds = "", half, offset } = timePattern.exec(text)?.groups ?? {}
+  const hours = half === undefined ? Number(hour) : toHourOfDay(Number(hour), half)
+  if (year === undefined || hours === undefined || (minute ?? half) === undefined) return undefined
+
+  const pad = (digits: string | number = 0): string => String(digits).padStart(2, "0")
+  const local = `${year}-${pad(month)}-${pad(day)}T${pad(hours)}:${pad(minute)}${seconds}`
 
   try {
-    if (match.groups?.offset !== undefined) return Temporal.Instant.from(text).epochMilliseconds
-    return Temporal.PlainDateTime.from(text).toZonedDateTime(timeZone, { disambiguation: "reject" }).epochMilliseconds
+    if (offset !== undefined) return Temporal.Instant.from(local + offset).epochMilliseconds
+    return Temporal.PlainDateTime.from(local).toZonedDateTime(timeZone, { disambiguation: "reject" }).epochMilliseconds
   } catch {
     return undefined
   }
+}
+
+/** @param half  the `a` of AM, or the `p` of PM */
+function toHourOfDay(hour: number, half: string): number | undefined {
+  if (hour < 1 || hour > 12) return undefined
+  return (hour % 12) + (half.toLowerCase() === "p" ? 12 : 0)
 }
 
 /** Formats a time as `2026-10-31 23:59`. The seconds are shown if they are not zero, since they can make work late. */

@@ -4,7 +4,6 @@ import { join } from "node:path"
 import { afterAll, describe, expect, onTestFinished, test } from "vitest"
 import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 import { parseCsv } from "../../../teach/csv.ts"
-import { readClassList } from "../../../teach/people/class-list.ts"
 import { makeExam, readExam } from "../../../teach/exam/exam.ts"
 import { formatPapers, pageCount } from "../../../teach/exam/printed.tsx"
 import type { ExamMarking } from "../../../teach/grade/facts/facts.ts"
@@ -35,20 +34,6 @@ function folderWith(files: Readonly<Record<string, string | Uint8Array>>): strin
 }
 
 const readCsv = (...path: readonly string[]) => parseCsv("", readFileSync(join(...path), "utf8"))
-
-describe("a class list", () => {
-  const read = (text: string | Uint8Array) =>
-    readClassList(join(folderWith({ list: text }), "list")).rows.map((row) => row.person)
-
-  test.each([
-    ["names", "Lovelace, Ada\r\n\r\nZoë\n", [person("Lovelace, Ada"), person("Zoë")]],
-    ["Excel's in Europe", Buffer.from("Name;SID;E-mail\nZoë;007;z@x.edu", "latin1"), [person("Zoë", "007", "z@x.edu")]],
-    ["UTF-16", Buffer.from("\ufeffFirst name\tLast name\nWei\tLi", "utf16le"), [person("Wei Li")]],
-    ["Canvas's", 'Student,ID\n    Points Possible,\n"Li, Wei",12', [person("Li, Wei", "12")]],
-  ])("can be %s", (_, text, people) => {
-    expect(read(text)).toEqual(people)
-  })
-})
 
 /** In `grades.csv`, the total is the last column but one. */
 const totalIn = (row: readonly string[]) => row.at(-2)

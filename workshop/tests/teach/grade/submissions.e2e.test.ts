@@ -77,13 +77,13 @@ test("a provided file that differs from the course's is reported", () => {
 })
 
 test("names in Windows archives are decoded correctly", () => {
-  // The names are in two code pages, and the archive does not say which.
+  // The names are in the code page of DOS, which the archive does not say.
   const archive = zip({ [`J0rg/${index}`]: "", [`J1rg/${index}`]: "", [`J2rg/${index}`]: "" })
   const patched = archive
     .toString("latin1")
     .replaceAll("J0rg", "J\x94rg")
     .replaceAll("J1rg", "J\x81rg")
-    .replaceAll("J2rg", "J\xf3rg")
+    .replaceAll("J2rg", "J\xa2rg")
 
   const { projects } = findProjects(saveArchive(Buffer.from(patched, "latin1")))
 
