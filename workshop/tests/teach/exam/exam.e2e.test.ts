@@ -128,7 +128,7 @@ describe("grading", () => {
     expect(totals).toEqual(["quiz", "", "", "8"])
 
     await mark({ "a.csv": "student,1,7b\nAda,deliver,x" }, exitCodes.usageError, /"7b"/)
-    await mark({ "a.csv": "student,1\nAda,elect n1 with n2, n3" }, exitCodes.usageError, /row 2: /)
+    await mark({ "a.csv": "student,1\nAda,elect n1 with n2, n3" }, exitCodes.usageError, /row 2 .*more cells/)
   })
 })
 
