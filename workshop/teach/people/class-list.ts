@@ -94,9 +94,11 @@ function rowsInLines(file: string, lines: readonly TableRow[]): readonly ClassLi
   return names.map((student) => toPlainRow({ student, id: null, email: null }))
 }
 
-/** Canvas's gradebook has a row with the assignments' points, and one for the account behind "Student View". */
 const pointsLabel = "Points Possible"
-const notStudents = [pointsLabel, "Student, Test"]
+
+/** Canvas's gradebook has a row with the assignments' points, and one for the account behind "Student View". */
+const isCanvasOwnRow = ([first, second]: Cells): boolean =>
+  first === pointsLabel || first === "Student, Test" || (first === "Student" && second === "Test")
 
 function rowsInTable(file: string, all: Table): readonly ClassListRow[] {
   const { heading } = all
@@ -107,14 +109,15 @@ function rowsInTable(file: string, all: Table): readonly ClassListRow[] {
   requireKnownColumns(file, table)
 
   const nameIn = nameReaderFor(table)
-  const areMostWide = table.rows.filter(isWide).length > table.rows.length / 2
+  const areMostWide = table.rows.filter(isWide).length >= table.rows.length / 2
+  const lastWide = table.rows.findLast(isWide)?.number ?? 0
 
   return table.rows.flatMap((row) => {
     const student = toRow(heading, row.cells, nameIn(row.cells))
-    if (student === undefined || notStudents.includes(student.person.student)) return []
+    if (student === undefined || isCanvasOwnRow(row.cells)) return []
 
     requireIntactIdentity(file, heading, row)
-    if (areMostWide && !isWide(row)) requireStudent(file, heading, row)
+    if (areMostWide && !isWide(row)) requireStudent(file, heading, row, row.number > lastWide)
 
     const { email } = student.person
     if (email !== null && !email.includes("@")) {
@@ -140,11 +143,14 @@ function toRow(heading: Cells, cells: Cells, name: string | undefined): ClassLis
 /** Two or more words of letters, of which the last is more than an initial. */
 const wholeName = /^[\p{L}\p{M}'’.,-]+( [\p{L}\p{M}'’.,-]+)* \p{Lu}[\p{L}\p{M}'’.-]+$/u
 
-/** A row with a single cell, among rows that have more, is often a remark or the title of a section. */
-function requireStudent(file: string, heading: Cells, row: TableRow): void {
+/**
+ * A row with a single cell, among rows that have more, is often a remark or the title of a section.
+ * @param isAtEnd  whether no fuller row follows, so that it cannot be a title such as "Tuesday Morning"
+ */
+function requireStudent(file: string, heading: Cells, row: TableRow, isAtEnd: boolean): void {
   const [text = ""] = filledIn(row.cells)
   const kind = kindOf(heading[row.cells.indexOf(text)] ?? "")
-  if (kind === "name" ? wholeName.test(text) : /^\S*[\d@]\S*$/.test(text)) return
+  if (kind === "name" ? isAtEnd && wholeName.test(text) : /^\S*[\d@]\S*$/.test(text)) return
 
   throw new UsageError(
     `${formatRow(file, row)}: unlike the other rows, this has only one cell. If it is a student, add their id or email address, and otherwise delete it`,
@@ -177,10 +183,10 @@ function requireKnownColumns(file: string, { heading, rows }: Table): void {
   if (nameColumn === undefined || moreNameColumns.some((column) => kinds[column] !== kinds[nameColumn])) return
 
   // If the names are single words, their other halves may be next to them, as with "Name" and "Vorname".
-  const isColumnOfWords = isColumnOf(/^\p{Lu}[\p{L}\p{M}'’-]+$/u)
+  const singleWords = textsAt(nameColumn).filter((text) => /^\p{Lu}[\p{L}\p{M}'’-]+$/u.test(text))
   const neighbours = [...unknown, ...moreNameColumns].filter((column) => Math.abs(column - nameColumn) === 1)
-  const halves = neighbours.filter(isColumnOfWords)
-  if (rows.length > 1 && isColumnOfWords(nameColumn) && halves.length > 0) {
+  const halves = neighbours.filter(isColumnOf(/^(\p{Ll}{2,3} )*\p{Lu}[\p{L}\p{M}'’-]+( \p{Lu}[\p{L}\p{M}'’-]+)*$/u))
+  if (rows.length > 1 && singleWords.length >= rows.length / 2 && halves.length > 0) {
     refuse("first names, and which their last names", [nameColumn, ...halves])
   }
 }

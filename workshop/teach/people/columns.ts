@@ -8,7 +8,7 @@ const headings = {
   name: /^(student|name|(full|student|your) ?name)$/,
   firstName: /^((first|given|fore) ?names?|first)$/,
   lastName: /^((last|family|sur) ?names?|last)$/,
-  id: /^(s?id|identifier|student ?(id|number))$/,
+  id: /^(s?id|identifier|student ?(id|number|no))$/,
   otherId: /^(id number|sis user id)$/,
   email: /^(student )?e ?mail( ?address)?$/,
   login: /^(sis login id|login|user ?name|github( (login|username))?)$/,
@@ -19,7 +19,7 @@ export type ColumnKind = keyof typeof headings
 const kinds = ["name", "firstName", "lastName", "id", "otherId", "email", "login"] as const
 
 export function kindOf(title: string): ColumnKind | undefined {
-  const simple = title.toLowerCase().replace(/[\s_:*-]+/g, " ")
+  const simple = title.toLowerCase().replace(/\(s\)|[\s_:*.-]+/g, " ")
   return kinds.find((kind) => headings[kind].test(simple.trim()))
 }
 
@@ -87,7 +87,7 @@ export function requireIntactIdentity(file: string, heading: Cells, row: TableRo
   }
 }
 
-const totalLabel = /^((sub|grand )?totals?|sum|count|average|mean|\d+ students)( students)?(:.*| \d+)?$/i
+const totalLabel = /^((sub|grand )?totals?\b.*|(sum|count|(class )?average|mean|(\d+|number of) students)(:.*)?)$/i
 const titleLabel = /^(section\b.*|(.* )?(roster|class list))$/i
 const groupLabel = /^(group|team|lab|tutorial|class)\b/i
 
@@ -96,7 +96,9 @@ const groupLabel = /^(group|team|lab|tutorial|class)\b/i
  * @param mayBeTeam  whether "Team 3" can be who hands in, as in a list that has only names
  */
 export function isLabelRow(cells: Cells, { mayBeTeam = false } = {}): boolean {
+  const [text = "", ...otherTexts] = cells.filter((cell) => /\p{L}/u.test(cell) && !formattedNumber.test(cell))
+  if (totalLabel.test(text)) return otherTexts.length === 0
+
   const [first = "", ...others] = filledIn(cells)
-  if (totalLabel.test(first)) return !others.some((cell) => /\p{L}/u.test(cell.replace(/E\+/, "")))
   return others.length === 0 && (titleLabel.test(first) || (!mayBeTeam && groupLabel.test(first)))
 }

@@ -40,14 +40,14 @@ describe("a roster", () => {
     ["details of the export", `sep=,\n# Exported today\nTeacher:,t@x,\nname,id,email\n${ada}\n${ben}`],
     ["names for groups of columns", `Student,,Contact\nFull_Name,Student ID:,E-Mail\n${ada}\n${ben}`],
     ["numbered rows", `#,name,id,email\n1,${ada}\n2,${ben}`],
-    ["last names under Name", "Name;First name;ID\nRoth;Ada;1\nLund;Ben;2"],
+    ["last names under Name", "Name;Given name(s);Student no.\nRoth;Ada;1\nLund;Ben;2"],
     ["first names under Name", "Name\tSurname\tID\nAda\tRoth\t1\nBen\tLund\t2"],
     ["whole names beside first names", "Name,First name,ID\nAda Roth,Ada,1\nBen Lund,Benny,2"],
     [
       "sections and totals",
       `name,id,email\nGroup 1,,\n${ada}\nSection B,,\nname,id,email\n${ben}\nTotal: 2,,\nTotal,3,`,
     ],
-    ["a section in the column of ids", "id,name\nLab A,\n1,Ada Roth\n2,Ben Lund\n2 students,"],
+    ["a section in the column of ids", "id,name\nLab A,\n1,Ada Roth\n2,Ben Lund\n2,Total of lab A\n2 students,"],
     ["a comment, and a # in a note", `name,id,notes\n# Cy Ott,3,\nAda Roth,1,"ticket\n#4471"\nBen Lund,2,`],
     ["spaces, formulas and dashes", 'name, id, email, x\nAda\u00a0Roth, ="1", -, "a, b"\nBen  Lund, 2, -,'],
     [
@@ -77,7 +77,8 @@ describe("a roster", () => {
     [`name,id,email\nRoth, Ada,1,ada@x`, /row 2 .*more cells than headings/],
     [`name,id,email\nRoth, Ada,1\n${ben}`, /row 2 .*expected an email address/],
     [`name,id,email\n"${ada}\nBen Lund",2,ben@x`, /row 2 .*quotation mark/],
-    ["Name;Vorname;ID\nRoth;Ada;1\nLund;Ben;2", /first names.*"Name" and "Vorname"/],
+    [`name,id,email\nTuesday Morning,,\n${ada}`, /row 2 .*only one cell/],
+    ["Name;Vorname;ID\nRoth;Ada Marie;1\nvon Lund;Ben;2", /first names.*"Name" and "Vorname"/],
     ["Raft 2027\n\nAda Roth\nBen Lund", /row 1 .*title/],
   ])("is refused with the cause: %j", (text, cause) => {
     expect(() => read(text)).toThrow(cause)
