@@ -14,9 +14,11 @@ import { bundleEntryText, entryFor } from "./loader.ts"
 import type { EntryName } from "./entry-points.ts"
 
 /** Minifies each file separately, since any of its exports can be the fallback for a student's unwritten one. */
-export async function referenceTexts(stage: Stage): Promise<Texts> {
+export async function referenceTexts(stage: Stage, isWanted: (path: string) => boolean = () => true): Promise<Texts> {
   const texts: Record<string, string> = {}
-  for (const path of referenceFolders(stage).flatMap((name) => typeScriptFilesIn(name))) {
+  for (const path of referenceFolders(stage)
+    .flatMap((name) => typeScriptFilesIn(name))
+    .filter(isWanted)) {
     const file = relative(join(root, folder("solutions", stage)), join(root, path)).replaceAll(sep, "/")
     texts[file] = await minifyFile(solutionFile(stage, file) ?? "")
   }

@@ -14,13 +14,13 @@ export const formatSiteCommand = (hasSuites: boolean): string =>
 export function formatNewKit(out: string, contents: KitContents, { size, problem }: NewKit): readonly string[] {
   const facts = [
     contents.suites
-      ? "the suites, sealed: students can run but not read them"
+      ? "the suites, sealed: they run, and no editor or search shows them"
       : "no suites: you run them on students' submissions",
     contents.references
-      ? "the reference solutions, sealed, so that students can use them in later projects (--on reference)"
+      ? "the reference solutions, sealed, for use in later projects (--on reference). A determined student can unpack and copy them"
       : "no sealed solutions: --on reference works only with released solutions",
     contents.released.length === 0
-      ? "no readable solutions"
+      ? "no released solutions"
       : `the reference solution to ${formatProjects(contents.released)}, for students to read`,
   ]
 

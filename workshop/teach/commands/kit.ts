@@ -5,7 +5,7 @@
 import { resolve } from "node:path"
 import { requireEmptyFolder } from "../../lib/empty-folder.ts"
 import { contentsOf, makeKit, releaseSolutions, updateKit, type KitContents } from "../kit/make.ts"
-import { hashSources, requireRecorded } from "../kit/up-to-date.ts"
+import { hashSources, requireRecorded, requireTracked } from "../kit/up-to-date.ts"
 import { siteFiles } from "../site/site.ts"
 import { readKit } from "../../course/sealed/kit-info.ts"
 import { kitFile, parseStages } from "../../course/stages.ts"
@@ -26,9 +26,9 @@ interface KitOptions {
 
 export async function kit(folder: string, options: KitOptions): Promise<void> {
   const work = chooseWork(folder, options)
-  const leftOut = requireRecorded(options.ignoreChanges === true)
+  const leftOut = [requireRecorded(options.ignoreChanges === true), requireTracked()]
   await work()
-  if (leftOut !== undefined) print(`\n${yellow(leftOut)}`)
+  for (const notice of leftOut.filter((each) => each !== undefined)) print(`\n${yellow(notice)}`)
 }
 
 /**

@@ -16,6 +16,7 @@ import { languages } from "../../course/project-files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
 import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
 import { commandFilesIn } from "../command-files.ts"
+import { isTracked, trackedFilesIn } from "./tracked.ts"
 import { withoutSuites } from "./without-suites.ts"
 
 /**
@@ -74,8 +75,15 @@ const templated = ["README.md", "vitest.config.ts", ...assistantFiles]
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 
 function copiedPaths(): readonly string[] {
-  const paths = copied.flatMap((path) => (path.endsWith("/") ? filesIn(path) : [path]))
-  return paths.filter((path) => !notCopied.includes(path))
+  return inCopiedPlaces().filter((path) => isTracked(path) && !notCopied.includes(path))
+}
+
+const inCopiedPlaces = (): readonly string[] => copied.flatMap((path) => (path.endsWith("/") ? filesIn(path) : [path]))
+
+/** The files that a kit would have, plain or sealed, if git tracked them. */
+export function untrackedPaths(): readonly string[] {
+  const all = [...inCopiedPlaces(), ...commandFilesIn(studentFolders), ...filesIn("tests"), ...filesIn("solutions")]
+  return all.filter((path) => !isTracked(path))
 }
 
 /** All files that are not sealed. `sealed` determines which parts of the templates are included. */
@@ -153,7 +161,11 @@ const studentFolders = [
 
 /** The files of the `workshop` CLI that a kit has. */
 export function commandFiles(): Files {
-  const files: Files = new Map(commandFilesIn(studentFolders).map((path) => [path, read(path)]))
+  const files: Files = new Map(
+    commandFilesIn(studentFolders)
+      .filter(isTracked)
+      .map((path) => [path, read(path)]),
+  )
 
   const entryPoint = "workshop/bin/main-in-kit.ts"
   files.delete(entryPoint)
@@ -163,7 +175,7 @@ export function commandFiles(): Files {
 /** The reference solution to a project, in every language that has one, its review, and the tools that build on it. */
 export function referencePaths(stage: Stage): readonly string[] {
   const inOtherLanguages = languages.flatMap((language) => solutionIn(language, stage) ?? [])
-  const code = [...referenceFolders(stage).flatMap((path) => filesIn(path)), ...inOtherLanguages]
+  const code = [...referenceFolders(stage).flatMap(trackedFilesIn), ...inOtherLanguages]
 
   const review = reviewOf(stage)
   return review === undefined ? code : [...code, review]
@@ -178,7 +190,7 @@ export function releasedFiles(added: readonly Stage[], releasedBefore: readonly 
   const completesRaft = withheld.length > 0 && withheld.every((stage) => added.includes(stage))
   if (!completesRaft) return files
 
-  const answer = [...filesIn(capstone.solution), capstone.review]
+  const answer = [...trackedFilesIn(capstone.solution), capstone.review]
   return new Map([...files, ...withLinksForKit(answer, raftStages.flatMap(referencePaths))])
 }
 

@@ -1,6 +1,6 @@
 /**
  * Builds a kit's sealed files: the suites, the reference solutions, and the Rafts with planted bugs. They are minified
- * and compressed, so that students can run them but do not read them: see `course/sealed/seal.ts`.
+ * and compressed, so that students can run them and do not read them by accident: see `course/sealed/seal.ts`.
  */
 import { join, readText } from "#host/files"
 import { sealedPath } from "../../course/sealed/kit-info.ts"
@@ -9,16 +9,17 @@ import { stages, fullStage } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { bundleMinified, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
-import { bundleSuite, suiteName } from "../../test-runner/bundle/bundle-suite.ts"
+import { bundleTestFiles, suiteName, testFilesOf } from "../../test-runner/bundle/bundle-suite.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { mixturesOf, loadMutants, raftMutants } from "../../test-runner/bundle/load-mutants.ts"
 import { scoredMutants, scoredPath } from "../../test-runner/bundle/scored-mutants.ts"
 import { allEntries } from "../../raft/loader/entry-points.ts"
+import { isTracked } from "./tracked.ts"
 
 export async function sealSuites(): Promise<Files> {
   const files: Files = new Map()
   for (const stage of stages) {
-    const suite = await bundleSuite(stage, [], true)
+    const suite = await bundleTestFiles(testFilesOf(stage).filter(isTracked), { sealed: true })
     files.set(sealedPath.suite(stage), seal({ [suiteName]: suite }))
   }
 
@@ -28,7 +29,7 @@ export async function sealSuites(): Promise<Files> {
 /** Seals each reference solution separately, since any of them can be used on its own. */
 export async function sealReferences(): Promise<Files> {
   const files: Files = new Map()
-  for (const stage of stages) files.set(sealedPath.reference(stage), seal(await referenceTexts(stage)))
+  for (const stage of stages) files.set(sealedPath.reference(stage), seal(await referenceTexts(stage, isTracked)))
   return files
 }
 

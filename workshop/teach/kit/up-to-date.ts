@@ -2,13 +2,14 @@
  * Checks that a kit made now would have the instructor's latest corrections. A kit takes `projects/` from the recorded
  * skeletons (`skeletons.txt`), and not from the folder, since the instructor's own solutions may be there: see ADR 1.
  */
-import { filesIn, hashFiles, readFiles } from "../../lib/files.ts"
+import { hashFiles, readFiles } from "../../lib/files.ts"
 import { readSkeletons, countStubs, findUnrecorded } from "../../course/skeletons.ts"
 import { folder, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"
 import { formatList } from "../../lib/text/style.ts"
-import { commandFiles, plainFiles } from "./contents.ts"
+import { commandFiles, plainFiles, untrackedPaths } from "./contents.ts"
+import { trackedFilesIn } from "./tracked.ts"
 
 const formatLines = (paths: readonly string[]): string => paths.map((path) => `\n  ${path}`).join("")
 
@@ -43,9 +44,28 @@ Then commit workshop/lib/skeletons.txt, and run this command again`)
 If one is a correction, run npm run skeletons FILE, and then update the kit.`
 }
 
+/**
+ * @returns a notice of the files that a kit will not have because git does not track them, if there are any
+ * @throws UsageError for a file of planted bugs, which cannot be left out
+ */
+export function requireTracked(): string | undefined {
+  const untracked = untrackedPaths()
+
+  const bugs = untracked.filter((path) => /^tests\/.*\.diff$/.test(path))
+  if (bugs.length > 0) {
+    throw new UsageError(
+      `git does not track these planted bugs. Add them with git add, or move them to bugs/ in your course folder:${formatLines(bugs)}`,
+    )
+  }
+
+  if (untracked.length === 0) return undefined
+  return `Git does not track these files, so they are left out:${formatLines(untracked)}
+If one is for students, add it with git add, and then update the kit.`
+}
+
 /** A hash of everything that a kit is made from. */
 export function hashSources(): string {
-  const suitesAndSolutions = readFiles(["tests", "solutions"].flatMap((path) => filesIn(path)))
+  const suitesAndSolutions = readFiles(["tests", "solutions"].flatMap(trackedFilesIn))
   return hashFiles([...plainFiles({ suites: true, references: true }), ...commandFiles(), ...suitesAndSolutions]).slice(
     0,
     16,

@@ -30,16 +30,13 @@ export function suiteSources(stage: Stage): readonly string[] {
 export const testFilesOf = (stage: Stage): readonly string[] =>
   typeScriptFilesIn(folder("tests", stage)).filter((path) => path.endsWith(".test.ts"))
 
-/**
- * Bundles `worker.ts` with all of a project's tests and any additional files, which can import `#suite` and `#tests/`.
- * @param sealed  whether the bundle is for a kit. It is then minified, so that students cannot easily read it
- */
-export async function bundleSuite(stage: Stage, extraFiles: readonly string[] = [], sealed = false): Promise<string> {
+/** Bundles `worker.ts` with a project's tests and any additional files, which can import `#suite` and `#tests/`. */
+export async function bundleSuite(stage: Stage, extraFiles: readonly string[] = []): Promise<string> {
   if (kit) return unseal(readFileSync(join(root, sealedPath.suite(stage))))[suiteName] ?? ""
 
   const entry = entryFor(testFilesOf(stage), extraFiles)
-  const make = (): Promise<CompileResult> => bundleProgram(entry, extraFiles, sealed)
-  if (extraFiles.length === 0 && !sealed) {
+  const make = (): Promise<CompileResult> => bundleProgram(entry, extraFiles, false)
+  if (extraFiles.length === 0) {
     return await cachedBundle(root, join(stateFolder, "suites", stage.name), entry, make)
   }
 
@@ -47,9 +44,12 @@ export async function bundleSuite(stage: Stage, extraFiles: readonly string[] = 
   return outputFiles[0]?.text ?? ""
 }
 
-/** Bundles `worker.ts` with only some of a suite's files, which are relative to the root. */
-export async function bundleTestFiles(testFiles: readonly string[]): Promise<string> {
-  const { outputFiles } = await bundleProgram(entryFor(testFiles, []), [], false)
+/**
+ * Bundles `worker.ts` with only some of a suite's files, which are relative to the root.
+ * @param sealed  whether the bundle is for a kit. It is then minified, so that students cannot easily read it
+ */
+export async function bundleTestFiles(testFiles: readonly string[], { sealed = false } = {}): Promise<string> {
+  const { outputFiles } = await bundleProgram(entryFor(testFiles, []), [], sealed)
   return outputFiles[0]?.text ?? ""
 }
 

@@ -1,0 +1,16 @@
+/** A kit has only files that git tracks, so that an instructor's notes and private tests cannot leave by accident. */
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import { filesIn } from "../../lib/files.ts"
+import { git } from "../../lib/git.ts"
+import { memoize } from "../../lib/memoize.ts"
+import { root } from "../../lib/root.ts"
+
+/** A copy of the course without git has nothing that tells its files from the instructor's. */
+const trackedIn = memoize((clone: string) =>
+  existsSync(join(clone, ".git")) ? new Set(git(clone, ["ls-files", "-z"]).split("\0")) : undefined,
+)
+
+export const isTracked = (path: string): boolean => trackedIn(root)?.has(path) ?? true
+
+export const trackedFilesIn = (folder: string): readonly string[] => filesIn(folder).filter(isTracked)
