@@ -12,6 +12,12 @@ export function hasString(text: string, matches: (value: string) => boolean): bo
   return hasToken(text, [tokTypes.string, tokTypes.template], matches)
 }
 
+/** The tokens of one of our own files, each on a line. */
+export function withoutComments(text: string): string {
+  const tokens = [...LimitedParser.tokenizer(text, { ecmaVersion: "latest" })]
+  return tokens.map(({ start, end }) => text.slice(start, end)).join("\n")
+}
+
 /** Reads only as far as the first match. A file that cannot be split into tokens may have one, so it counts too. */
 function hasToken(text: string, types: readonly TokenType[], matches: (value: string) => boolean): boolean {
   try {

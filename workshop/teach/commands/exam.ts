@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto"
 import { existsSync, readdirSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { formatAnswerTable, neededFields, readEntries, type AnswerEntry } from "../exam/answer-files.ts"
+import { formatAnswerTable, readEntries } from "../exam/answer-files.ts"
 import { readClassList } from "../people/class-list.ts"
 import { examFile, makeExam, readExam, type Exam } from "../exam/exam.ts"
 import { readOwnQuestions } from "../exam/own-questions.ts"
@@ -19,7 +19,7 @@ import { addMarking } from "../exam/marking.ts"
 import { matchAnswersToStudents, type MatchedAnswers } from "../exam/match-answers.ts"
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../exam/sources.ts"
 import { FactStore } from "../grade/facts/fact-store.ts"
-import { aboutUnknownAuthors } from "../grade/out/open-questions.ts"
+import { aboutUnclaimed } from "../grade/out/author-questions.ts"
 import { outFolderOf, publish } from "../grade/publish.ts"
 import { isCourse, openCourse } from "../grade/settings/course-folder.ts"
 import { courseFiles } from "../grade/settings/layout.ts"
@@ -130,7 +130,7 @@ export async function mark(
   rmSync(join(folder, feedbackFolder), { recursive: true, force: true })
   writeFiles(folder, resultFiles(exam, results, rafts))
   recordSources(folder, sources)
-  const { gradebook, changes } = publish(course, new FactStore(course), { problems: [], isLive: false })
+  const { gradebook, changes, assumptions } = publish(course, new FactStore(course), { problems: [], isLive: false })
 
   const waiting = results.filter((result) => examTotalOf(result) === "not graded")
   const absent = exam.papers.filter(
@@ -143,13 +143,12 @@ export async function mark(
     `no total until a person fills in ${describeMissing(waiting)}`,
   )
   warnAbout(absent.map(formatPerson), "no answers in these files")
-  warnAbout(unusedFields(entries, exam), "no student has an answer to these; is a column missing?")
 
   for (const note of notes) warn(note)
   for (const problem of refused) print(`${icon.fail} not graded: ${problem}`)
 
   printChanges(course, changes)
-  if (gradebook.unknownAuthors.length > 0) printQuestion(aboutUnknownAuthors(gradebook))
+  for (const question of [...assumptions, ...aboutUnclaimed(gradebook)]) printQuestion(question)
 
   print(
     `\n${bold(join(folder, "scores.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(outFolderOf(course), "grades.csv")}`,
@@ -192,17 +191,7 @@ function printResults(results: readonly ExamResult[], review: string): void {
 }
 
 function describeMissing(waiting: readonly ExamResult[]): string {
-  const numbers = waiting.flatMap(({ graded }) =>
-    graded.filter(({ points }) => points === null).map(({ number }) => number),
-  )
-  return formatList([...new Set(numbers)].map((number) => `"${pointsField(number)}"`))
-}
-
-/**
- * Returns the fields that no student has answered. The heading of such a column was probably not recognized, which
- * would cost everybody its points.
- */
-function unusedFields(entries: readonly AnswerEntry[], { papers }: Exam): readonly string[] {
-  const isUsed = (field: string): boolean => entries.some(({ answers }) => field in answers)
-  return neededFields(papers[0].questions).filter((field) => !field.endsWith("points") && !isUsed(field))
+  const ungraded = waiting.flatMap(({ graded }) => graded.filter(({ points }) => points === null))
+  const fields = ungraded.flatMap(({ lacking, number }) => lacking ?? pointsField(number))
+  return formatList([...new Set(fields)].map((field) => `"${field}"`))
 }

@@ -3,12 +3,13 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { findSubmissions } from "../grade/collect/find-submissions.ts"
 import { isMainWork } from "../grade/collect/source.ts"
+import { isCourse, openCourse } from "../grade/settings/course-folder.ts"
 import { describeVerdict, formatTogetherPage, resultOf, type Cluster } from "../together/page.tsx"
 import { tryTogether } from "../together/together.ts"
 import { stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, formatList, icon } from "../../lib/text/style.ts"
-import { requireSandbox, warnIfNotIsolated, type IsolationOptions } from "./isolation.ts"
+import { isExample, requireIsolation, requireUnix, type IsolationOptions } from "./isolation.ts"
 
 const limitsPerCluster = { schedules: 1_000, seconds: 60 }
 
@@ -16,10 +17,12 @@ const limitsPerCluster = { schedules: 1_000, seconds: 60 }
  * `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a
  * property.
  */
-export async function together(path: string, options: IsolationOptions): Promise<void> {
-  await requireSandbox("together", options)
+export async function together(path: string, options: IsolationOptions & { readonly course: string }): Promise<void> {
+  requireUnix("together")
   const work = findSubmissions(path).work.filter(isMainWork)
-  await warnIfNotIsolated()
+
+  const { course, requireBubblewrap = !isCourse(course) || openCourse(course).settings.requireBubblewrap } = options
+  if (requireBubblewrap && !work.every((found) => isExample(path, found))) await requireIsolation(["together", path])
 
   const clusters: Cluster[] = []
   const add = (cluster: Cluster): void => {

@@ -23,6 +23,8 @@ export interface AnswerEntry {
   readonly code: string
   /** The names, ids and email addresses that say which student the answers are from. */
   readonly identifiers: readonly string[]
+  /** The fields that have a column or a line, even an empty one. */
+  readonly fields: readonly string[]
   /** The answers that are not empty. */
   readonly answers: ExamAnswers
 }
@@ -138,7 +140,8 @@ function toEntry(location: string, cells: readonly Cell[]): AnswerEntry {
     }
   }
 
-  return { location, code, identifiers, answers }
+  const fields = cells.flatMap(({ label }) => (label.kind === "field" ? label.field : []))
+  return { location, code, identifiers, fields, answers }
 }
 
 function entriesInTable(file: string, text: string, exam: Exam): readonly AnswerEntry[] {

@@ -10,12 +10,20 @@ import { messageOf } from "../../lib/text/style.ts"
 import { createPaperMaker, planExam, randomFor, type ExamChoice } from "../../exam/exam-paper.ts"
 import { question, type ExamQuestion } from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
+import { requireKnownFormat } from "../format.ts"
 import { formatPerson, person, type Person } from "../people/person.ts"
 
 /** One student's exam paper. Its `code` is printed on each page, and says which paper a set of answers is for. */
 const paper = person.extend({ code: z.string(), questions: z.array(question).readonly() })
 
-const exam = z.object({ title: z.string(), seed: z.string(), papers: z.tuple([paper], paper).readonly() })
+const examFormat = 1
+
+const exam = z.object({
+  format: z.number().optional(),
+  title: z.string(),
+  seed: z.string(),
+  papers: z.tuple([paper], paper).readonly(),
+})
 
 export type ExamPaper = Readonly<z.infer<typeof paper>>
 export type Exam = Readonly<z.infer<typeof exam>>
@@ -48,7 +56,7 @@ export function makeExam(
     return { ...student, code, questions }
   })
 
-  return exam.parse({ title, seed, papers })
+  return exam.parse({ format: examFormat, title, seed, papers })
 }
 
 /**
@@ -80,8 +88,12 @@ export function readExam(folder: string): Exam {
   if (!existsSync(file)) throw new UsageError(`${folder}: expected the folder that "exam make" wrote, with ${examFile}`)
 
   try {
-    return exam.parse(JSON.parse(readFileSync(file, "utf8")))
+    const json: unknown = JSON.parse(readFileSync(file, "utf8"))
+    requireKnownFormat(file, json, examFormat)
+    return exam.parse(json)
   } catch (error) {
+    if (error instanceof UsageError) throw error
+
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
     throw new UsageError(`${file}: expected the file as "exam make" wrote it\n${reason}`)
   }

@@ -5,7 +5,7 @@
 import { formatList, oneLine } from "../../lib/text/style.ts"
 import type { ExamAnswers } from "../../exam/questions.ts"
 import { findPeople, foldCase, formatPerson } from "../people/person.ts"
-import type { AnswerEntry } from "./answer-files.ts"
+import { neededFields, type AnswerEntry } from "./answer-files.ts"
 import type { Exam, ExamPaper } from "./exam.ts"
 
 /**
@@ -15,6 +15,8 @@ import type { Exam, ExamPaper } from "./exam.ts"
 export interface AnsweredPaper {
   readonly paper: ExamPaper
   readonly answers: ExamAnswers
+  /** The fields for which the student's sheets have no place. That is not the same as an empty answer. */
+  readonly missing: readonly string[]
 }
 
 /** An exam has no separate list of students. Each is represented by the paper that bears their name and id. */
@@ -35,8 +37,11 @@ export interface MatchedAnswers {
  */
 export function matchAnswersToStudents(entries: readonly AnswerEntry[], exam: Exam): MatchedAnswers {
   const byStudent = new Map<Student, AnsweredPaper>()
+  const sheets = new Map<Student, readonly AnswerEntry[]>()
   const refused: string[] = []
   const notes: string[] = []
+
+  const answered = new Set(entries.flatMap(({ answers }) => Object.keys(answers)))
 
   for (const entry of entries.filter(({ answers }) => Object.keys(answers).length > 0)) {
     const found = identify(entry, exam)
@@ -63,10 +68,23 @@ export function matchAnswersToStudents(entries: readonly AnswerEntry[], exam: Ex
     }
     if (note !== undefined) notes.push(`${entry.location}: ${note}`)
 
-    byStudent.set(student, { paper, answers: { ...before?.answers, ...entry.answers } })
+    const own = [...(sheets.get(student) ?? []), entry]
+    sheets.set(student, own)
+
+    const missing = neededFields(paper.questions).filter((field) => isMissing(field, own, answered))
+    byStudent.set(student, { paper, answers: { ...before?.answers, ...entry.answers }, missing })
   }
 
   return { byStudent, refused, notes }
+}
+
+/**
+ * A column whose heading was changed is not read. An empty copy of it on another sheet does not make up for that.
+ * @param answered  the fields that anybody has answered
+ */
+function isMissing(field: string, sheets: readonly AnswerEntry[], answered: ReadonlySet<string>): boolean {
+  const lacksIt = ({ fields }: AnswerEntry): boolean => !fields.includes(field)
+  return answered.has(field) ? sheets.every(lacksIt) : sheets.some(lacksIt)
 }
 
 const replacedFields = (earlier: ExamAnswers, later: ExamAnswers): readonly string[] =>

@@ -1,7 +1,14 @@
 /** Grades a class's exam papers, and formats the files that show the scores. */
 import type { Files } from "../../lib/files.ts"
+import { formatList } from "../../lib/text/style.ts"
 import { gradeQuestion } from "../../exam/grading.ts"
-import { pointsField, totalPoints, type QuestionResult, type ExamQuestion } from "../../exam/questions.ts"
+import {
+  answerFieldsOf,
+  pointsField,
+  totalPoints,
+  type QuestionResult,
+  type ExamQuestion,
+} from "../../exam/questions.ts"
 import type { ExamRafts } from "../../exam/rafts.ts"
 import { formatExamPage } from "../../exam/views/page.tsx"
 import { Grading, hasModelAnswer, ModelAnswer, Question } from "../../exam/views/question-view.tsx"
@@ -15,6 +22,8 @@ import type { AnsweredPaper } from "./match-answers.ts"
 interface GradedQuestion extends QuestionResult {
   readonly question: ExamQuestion
   readonly number: number
+  /** The fields without which it cannot be graded, if the answer sheet lacks any. */
+  readonly lacking?: readonly string[]
 }
 
 export interface ExamResult extends AnsweredPaper {
@@ -27,11 +36,19 @@ export interface ExamResult extends AnsweredPaper {
  * @param rafts  the Raft implementations on which the moves in an answer are replayed
  */
 export function gradeAnsweredPaper(person: Person, answeredPaper: AnsweredPaper, rafts: ExamRafts): ExamResult {
-  const graded = answeredPaper.paper.questions.map((question, i) => ({
-    ...gradeQuestion(question, i + 1, answeredPaper.answers, rafts),
-    question,
-    number: i + 1,
-  }))
+  const { paper, answers, missing } = answeredPaper
+
+  const graded = paper.questions.map((question, i): GradedQuestion => {
+    const number = i + 1
+    const lacking = answerFieldsOf(question, number).filter((field) => missing.includes(field))
+    if (lacking.length === 0 || pointsField(number) in answers) {
+      return { ...gradeQuestion(question, number, answers, rafts), question, number }
+    }
+
+    const note = `The answer sheet has no column or line for ${formatList(lacking.map((field) => `"${field}"`))}. Correct its heading, or add it, even if it is empty.`
+    return { points: null, remarks: [], reviewNotes: [note], question, number, lacking }
+  })
+
   return { ...answeredPaper, person, graded }
 }
 

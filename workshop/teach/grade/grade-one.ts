@@ -43,7 +43,7 @@ export async function gradeOne(
     resultsOf: ({ submission }) => [results.get(submission)].filter((result) => result !== undefined),
   }
   const roster = new Roster({ heading: [], rows: work.authors.map(toPlainRow) })
-  const gradebook = computeGradebook(forAuthors(course, roster), roster, facts)
+  const gradebook = computeGradebook(forAuthors(course, roster, facts), roster, facts)
 
   const [row] = gradebook.rows
   if (!row) throw new Error("the upload has no author")
@@ -51,11 +51,14 @@ export async function gradeOne(
 }
 
 /** Leaves out the settings that are about other students, or about the course folder's facts. */
-function forAuthors(course: Course, roster: Roster): Course {
+function forAuthors(course: Course, roster: Roster, { collections }: Facts): Course {
   // Only the email address counts, since students can type their own names and ids.
   const emails = roster.students.flatMap(({ email }) => (email === null ? [] : foldCase(email)))
   const extensions = course.settings.extensions.filter(({ student }) => emails.includes(foldCase(student)))
 
-  const withoutExceptions = { scores: [], void: [], times: [], trusted: [], aliases: {} }
+  // That one student has not begun is no sign of a wrong download.
+  const confirmed = collections.map(({ id }) => id)
+
+  const withoutExceptions = { scores: [], void: [], times: [], trusted: [], aliases: {}, confirmed }
   return { ...course, comments: [], settings: { ...course.settings, ...withoutExceptions, extensions } }
 }

@@ -1,12 +1,18 @@
 /** Brings a course's `out/` up to date with its facts and settings. */
 import { existsSync, mkdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { writeAtomically } from "#host/files"
+import { formatPerson } from "../people/person.ts"
 import type { FactStore } from "./facts/fact-store.ts"
+import { aboutAssumptions } from "./out/assumptions.ts"
 import type { ScoreChange } from "./out/changes.ts"
+import type { OpenQuestion } from "./out/question.ts"
 import { writeOut, type OutOptions } from "./out/write-out.ts"
+import { Authors } from "./score/authors.ts"
 import { computeGradebook, newMemberships, type Gradebook } from "./score/gradebook.ts"
 import { commentsFolderOf, readComments } from "./settings/comments.ts"
 import { openCourse, readRoster, rosterPath, settingsPath } from "./settings/course-folder.ts"
+import { migrateCourse } from "./settings/folder-format.ts"
 import { courseFiles } from "./settings/layout.ts"
 
 export const outFolderOf = (folder: string): string => join(folder, courseFiles.out)
@@ -23,11 +29,14 @@ export function readGradebook(folder: string, store: FactStore): Gradebook {
  */
 const maxAttempts = 5
 
-export function publish(
-  folder: string,
-  store: FactStore,
-  options: OutOptions,
-): { gradebook: Gradebook; changes: readonly ScoreChange[] } {
+interface Published {
+  readonly gradebook: Gradebook
+  readonly changes: readonly ScoreChange[]
+  /** What rests on an assumption, if the folder had an older format until now. */
+  readonly assumptions: readonly OpenQuestion[]
+}
+
+export function publish(folder: string, store: FactStore, options: OutOptions): Published {
   const changes: ScoreChange[] = []
 
   for (let attempt = 1; ; attempt++) {
@@ -42,9 +51,29 @@ export function publish(
     for (const { stage } of gradebook.projects) mkdirSync(join(folder, commentsFolderOf(stage)), { recursive: true })
 
     changes.push(...writeOut(outFolderOf(folder), gradebook, options))
+    writePending(folder, gradebook)
 
-    if (attempt === maxAttempts || stateOf(folder, store) === before) return { gradebook, changes }
+    if (attempt === maxAttempts || stateOf(folder, store) === before) {
+      const wasOlder = migrateCourse(folder)
+      return { gradebook, changes, assumptions: wasOlder ? aboutAssumptions(gradebook) : [] }
+    }
   }
+}
+
+/**
+ * Tells the scripts that send feedback who has no final score yet. It is written last and every time, so that they can
+ * also tell whether anything in the course folder has changed since.
+ */
+function writePending(folder: string, { rows }: Gradebook): void {
+  const pending = rows.filter(({ total }) => total.outcome.kind === "pending")
+  const lines = pending.map(({ student }) => `${formatPerson(student)}\n`)
+  writeAtomically(join(outFolderOf(folder), "pending.txt"), lines.join(""))
+}
+
+/** Records whose the work is by now, so that what is collected next cannot change that. */
+export function recordOwners(folder: string, store: FactStore): void {
+  const { unrecorded } = new Authors(readRoster(folder), openCourse(folder).settings, store.read())
+  store.addMemberships([...unrecorded.values()], Date.now())
 }
 
 /** Returns a text that is different whenever the settings, the roster or a comment has been edited. */

@@ -69,6 +69,11 @@ export const hasMoodleId = ({ id }: Person): boolean => id?.startsWith(moodleId(
  */
 export const foldCase = (text: string): string => text.normalize().toUpperCase().toLowerCase()
 
+export const isFullName = (text: string): boolean => /^\p{Lu}\p{Ll}+,?( \p{Lu}[\p{L}.'-]*)+$/u.test(text)
+
+/** `Ada Quill`, `ada_quill` and `Ada.Quill` have the same words. */
+export const wordsOf = (text: string): readonly string[] => foldCase(text).match(/[\p{L}\p{M}\p{N}]+/gu) ?? []
+
 /** Whether `words` occur in a name by themselves: `ben` does in `raft-ben`, but not in `reuben` or `ben.li`. */
 export function hasWords(name: string, words: string): boolean {
   const spaced = (text: string): string => ` ${foldCase(text).replace(/[^\p{L}\p{M}\p{N}.]+/gu, " ")} `

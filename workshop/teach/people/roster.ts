@@ -1,12 +1,11 @@
 /**
  * The roster says who is in the class. A submission names its author in whatever way its source does, and this file
- * finds the student who is meant. If that could be two students, it finds nobody, since a score must never go to the
- * wrong person.
+ * has the list of what counts as evidence of who that is. Anything less is at most a proposal: see `proposals.ts`.
  */
 import { memoize } from "../../lib/memoize.ts"
 import { formatSpreadsheet } from "../csv.ts"
 import type { ClassList } from "./class-list.ts"
-import { foldCase, formatPerson, hasMoodleId, hasWords, takeName, type Person } from "./person.ts"
+import { foldCase, formatPerson, hasMoodleId, hasWords, takeName, wordsOf, type Person } from "./person.ts"
 
 /** A person who is on the roster. There is one object for each, so students can be compared with `===`. */
 export interface Student extends Person {
@@ -14,6 +13,11 @@ export interface Student extends Person {
   readonly folderName: string
   /** The student's row in the roster's file. */
   readonly cells: readonly string[]
+}
+
+export interface Match {
+  readonly student: Student
+  readonly by: "email address" | "id or login" | "name"
 }
 
 export class Roster {
@@ -26,6 +30,8 @@ export class Roster {
   readonly #byId = new Index()
   readonly #byName = new Index()
   readonly #byLogin = new Index()
+  readonly #byWordsOfName = new Index()
+  readonly #byWord = new Index()
   readonly #logins = new Map<Student, readonly string[]>()
 
   constructor({ heading, rows }: ClassList) {
@@ -38,6 +44,8 @@ export class Roster {
       this.#byEmail.add(student, [person.email])
       this.#byId.add(student, [person.id, ...otherIds])
       this.#byName.add(student, [withFirstNameFirst(person.student), formatPerson(person)])
+      this.#byWordsOfName.add(student, [person.student, withFirstNameFirst(person.student)].map(spaced))
+      this.#byWord.add(student, wordsOf(person.student))
 
       // A number is no login, or `project-4.zip` would be student 4's.
       const logins = [person.email?.split("@")[0], person.id, ...otherIds].flatMap((text) => text ?? [])
@@ -57,18 +65,26 @@ export class Roster {
     return this.#byLogin.get(text)
   }
 
+  /** Returns the students whose name has every word of a text, in any order. */
+  withWords(text: string): readonly Student[] {
+    const [first = null, ...others] = wordsOf(text)
+    return this.#byWord.get(first).filter(({ student }) => others.every((word) => wordsOf(student).includes(word)))
+  }
+
+  identify(author: Person, hasNamesake: boolean): Student | undefined {
+    return this.match(author, hasNamesake)?.student
+  }
+
   /**
-   * Returns the student who is the author of a submission or an exam paper, if there is exactly one.
+   * Finds the student who is the author of a submission or an exam paper, if there is evidence for exactly one.
    * @param hasNamesake  whether the same source has another author of this name. The name is then not enough
    */
-  identify(author: Person, hasNamesake: boolean): Student | undefined {
-    // The name of a folder or a branch may be anything that stands for the student.
-    const hasOnlyName = author.id === null && author.email === null
-    if (hasOnlyName) return onlyOne(this.named(author.student))
+  match(author: Person, hasNamesake: boolean): Match | undefined {
+    if (author.id === null && author.email === null) return this.#matchText(author.student)
 
     // On Gradescope, students type their own ids, so the email address is better evidence.
     const byEmail = this.#byEmail.get(author.email)
-    if (byEmail.length > 0) return onlyOne(byEmail)
+    if (byEmail.length > 0) return onlyOne(byEmail, "email address")
 
     const byName = this.#byName.get(withFirstNameFirst(author.student))
     const byId = this.#byId
@@ -78,10 +94,23 @@ export class Roster {
     // `cleo_4_2027_final.zip` has the form of Canvas's names, but is not the work of student 4.
     const mentioned = author.email === null && !hasMoodleId(author) ? this.mentionedIn(author.student) : []
     const namesAnother = mentioned.length > 0 && !byId.some((each) => [...mentioned, ...byName].includes(each))
-    if (byId.length > 0) return namesAnother ? undefined : onlyOne(byId)
+    if (byId.length > 0) return namesAnother ? undefined : onlyOne(byId, "id or login")
 
-    const student = hasNamesake ? undefined : onlyOne(byName)
-    return student && !emailsDiffer(author, student) && !idsDiffer(author, student) ? student : undefined
+    const match = hasNamesake ? undefined : onlyOne(byName, "name")
+    return match && !emailsDiffer(author, match.student) && !idsDiffer(author, match.student) ? match : undefined
+  }
+
+  /** The name of a folder or a branch may be anything that stands for the student, such as `ada_quill`. */
+  #matchText(text: string): Match | undefined {
+    const named = this.named(text)
+    if (this.#byEmail.get(text).length > 0) return onlyOne(named, "email address")
+    if (named.length > 0) return onlyOne(named, this.#byId.get(text).length > 0 ? "id or login" : "name")
+
+    // What is left of the logins are the beginnings of addresses. `tom@example.edu` does not make `tom` the only Tom.
+    const withName = this.#byWordsOfName.get(spaced(text))
+    const withLogin = this.withLogin(text)
+    if (withLogin.length === 0) return onlyOne(withName, "name")
+    return onlyOne([...new Set([...withLogin, ...this.withWords(text)])], "id or login")
   }
 
   /**
@@ -104,7 +133,7 @@ function withLastingIdentifier(person: Person): Person {
 
 const hasLetter = (text: string): boolean => /\p{L}/u.test(text)
 
-function hasFullName(name: string, { student }: Student): boolean {
+export function hasFullName(name: string, { student }: Student): boolean {
   const words = student.split(/[ ,]+/).filter(hasLetter)
   return words.length > 1 && words.every((word) => hasWords(name, word))
 }
@@ -120,7 +149,8 @@ class Index {
 
   add(student: Student, texts: readonly (string | null)[]): void {
     for (const text of texts.filter((each) => each !== null)) {
-      this.#students.set(foldCase(text), new Set([...this.get(text), student]))
+      const key = foldCase(text)
+      this.#students.set(key, (this.#students.get(key) ?? new Set<Student>()).add(student))
     }
   }
 
@@ -129,7 +159,11 @@ class Index {
   }
 }
 
-const onlyOne = (students: readonly Student[]): Student | undefined => (students.length === 1 ? students[0] : undefined)
+function onlyOne([student, ...others]: readonly Student[], by: Match["by"]): Match | undefined {
+  return student && others.length === 0 ? { student, by } : undefined
+}
+
+const spaced = (name: string): string => wordsOf(name).join(" ")
 
 /** Turns `Lovelace, Ada`, as Canvas writes a name, into `Ada Lovelace`. */
 const withFirstNameFirst = (name: string): string => name.replace(/^([^,]+), ([^,]+)$/, "$2 $1")

@@ -2,12 +2,9 @@
 import { spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { stripVTControlCharacters } from "node:util"
 import { makeTempFolder } from "#host/temp-folders"
 import type { Document } from "../../book/markdown.ts"
-import { formatWarning } from "../../teach/commands/isolation.ts"
 import { optimizeLater } from "../../test-runner/process/node-options.ts"
-import { findBubblewrap } from "../../test-runner/sandbox/find-bubblewrap.ts"
 import { escapeRegExp } from "./escape-regexp.ts"
 import { childEnvironment, runToEnd } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
@@ -107,8 +104,7 @@ export async function runExample(
 
   // These depend on the machine.
   const progressLines = /^… .*\n/gm
-  const warning = stripVTControlCharacters(formatWarning(await findBubblewrap()))
-  return { code, printed: readFileSync(file, "utf8").replace(progressLines, "").replace(warning, "") }
+  return { code, printed: readFileSync(file, "utf8").replace(progressLines, "") }
 }
 
 /**

@@ -38,9 +38,9 @@ export class CourseFolder {
     writeFiles(this.path, [[file, text]])
   }
 
-  /** The command `grade` for this course. */
+  /** The command `grade` for this course. It uses bubblewrap if this machine has it. */
   command(words = ""): string {
-    return `grade ${words} --course ${this.path}`
+    return `grade ${words} --course ${this.path} --no-require-bubblewrap`
   }
 
   /** Collects from a source, makes up the results, and writes the scores. */

@@ -1,7 +1,14 @@
 /** Made-up courses and facts, for testing how scores are computed without running a suite. */
 import { join } from "node:path"
 import { parseStage } from "../../course/stages.ts"
-import type { Collection, Entry, ExamMarking, Result } from "../../teach/grade/facts/facts.ts"
+import {
+  currentFormat,
+  type Collection,
+  type Entry,
+  type ExamMarking,
+  type Membership,
+  type Result,
+} from "../../teach/grade/facts/facts.ts"
 import { computeGradebook, type Gradebook } from "../../teach/grade/score/gradebook.ts"
 import { cellOf } from "../../teach/grade/score/outcome.ts"
 import type { CommentFile } from "../../teach/grade/settings/comments.ts"
@@ -37,7 +44,8 @@ export function entry(author: string | Person, submission: string | null, more: 
 
 /** A look at project 4, whose id is its time. */
 export function collection(time: string, entries: readonly Entry[], more: Partial<Collection> = {}): Collection {
-  return { id: time, project: 4, time: Date.parse(time), source: "a source", fetched: [], entries, ...more }
+  const look = { time: Date.parse(time), source: "a source", fetched: [] }
+  return { format: currentFormat, id: time, project: 4, ...look, entries, ...more }
 }
 
 export function commentOn(project: number, name: string, text: string): CommentFile {
@@ -52,6 +60,7 @@ interface MadeUpCourse {
   readonly roster?: string
   readonly collections?: readonly Collection[]
   readonly markings?: readonly ExamMarking[]
+  readonly memberships?: readonly Membership[]
   readonly comments?: readonly CommentFile[]
   /** The results of the submissions whose ids do not say what passes. */
   readonly results?: Readonly<Record<string, readonly Result[]>>
@@ -69,7 +78,7 @@ export function gradebookOf(madeUp: MadeUpCourse): Gradebook {
   }
 
   const withoutFiles = {
-    memberships: [],
+    memberships: madeUp.memberships ?? [],
     worksheets: [],
     openSubmission: () => undefined,
     pathOfUpload: () => undefined,

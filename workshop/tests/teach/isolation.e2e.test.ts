@@ -7,34 +7,51 @@ import { writeFiles } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { referenceSubmission } from "../../teach/grade/run/reference-submission.ts"
 import { tryTogether, type StudentOutcome } from "../../teach/together/together.ts"
-import { replaceBubblewrap } from "../helpers/bubblewrap.ts"
+import { bubblewrap, replaceBubblewrap } from "../helpers/bubblewrap.ts"
+import { CourseFolder } from "../helpers/course-folder.ts"
 import { makeFolder } from "../helpers/folder.ts"
-import { expectUsageError, runInProcess } from "../helpers/run-here.ts"
+import { expectSuccess, expectUsageError } from "../helpers/run-here.ts"
 
 describe.runIf(process.platform === "linux")("where bubblewrap is refused", () => {
   beforeEach(() => replaceBubblewrap("echo 'bwrap: refused here' >&2; exit 1"))
 
   const source = makeFolder({ "ada/index.ts": 'throw new Error("it has run")' })
 
-  test("grade says why, and grades all the same", async () => {
-    const { code, out, err } = await runInProcess("grade", source, "4", "--no-course")
-
-    expect(err).toContain("bwrap: refused here")
-    expect(out).toMatch(/ada .*it has run/)
-    expect(code).toBe(0)
+  test("nothing runs, and the refusal has a command that runs it", async () => {
+    for (const command of [`grade ${source} 4 --no-course`, `together ${source}`]) {
+      await expectUsageError(command, /bwrap: refused here.*network.*npx workshop \w+ .* --no-require-bubblewrap/)
+    }
+    await expectSuccess(`grade ${source} 4 --no-course --no-require-bubblewrap`, /ada .*it has run/)
   })
 
-  test("--require-bubblewrap makes that an error", async () => {
-    const commands = [
-      `grade ${source} 4 --no-course`,
-      `grade ${source} 4 --course ${makeFolder()}`,
-      `together ${source}`,
-    ]
-    for (const command of commands) await expectUsageError(`${command} --require-bubblewrap`, "bwrap: refused here")
+  test("the example class runs, but not a copy of it", async () => {
+    const example = join(root, "docs/teach/class")
+    await expectSuccess(`grade ${example} 4 --course ${makeFolder()}`, "7.5 of 10")
+
+    const copy = makeFolder({ "ada/index.ts": readFileSync(join(example, "ada/index.ts")) })
+    await expectUsageError(`grade ${copy} 4 --course ${makeFolder()}`, "bwrap: refused here")
   })
 })
 
-test.runIf(process.platform === "linux")("a submission does not inherit a file that grade's caller has open", () => {
+test.runIf(bubblewrap)("a result without bubblewrap counts while that is chosen, and then runs again", async () => {
+  const course = new CourseFolder("requireBubblewrap: false")
+  const grade = `grade --course ${course.path}`
+  const isolations = () => course.results().map((path) => /"isolation":"(\w+)"/.exec(course.read(path))?.[1])
+
+  const restore = replaceBubblewrap()
+  await expectSuccess(`${grade} ${makeFolder({ "ada/index.ts": "(" })} 4`, "Ran 1 submission")
+  await expectUsageError(`${grade} --require-bubblewrap`, "bwrap: no permission")
+  restore()
+
+  await expectSuccess(grade, /^(?!.*Ran)/)
+  expect(isolations()).toEqual(["none"])
+
+  course.configure("")
+  await expectSuccess(grade, "Ran 1 submission")
+  expect(isolations().toSorted()).toEqual(["bubblewrap", "none"])
+})
+
+test.runIf(bubblewrap)("a submission does not inherit a file that grade's caller has open", () => {
   const lock = join(makeFolder(), "lock")
   const attack = `import fs from "node:fs"
     try { fs.writeSync(200, "written") } catch {}

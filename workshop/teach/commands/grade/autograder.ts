@@ -17,7 +17,6 @@ import { print } from "../../../lib/text/output.ts"
 import { formatJson } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { NotGraded } from "../../../test-runner/timeouts/watchdog.ts"
-import { warnIfNotIsolated } from "../isolation.ts"
 
 export interface AutograderOptions {
   readonly course: string
@@ -50,7 +49,6 @@ export async function gradeInAutograder(
 
   const otherSuites = describeOtherSuites(course, wanted)
   if (otherSuites !== undefined) throw new UsageError(otherSuites)
-  if (!settings.trustInAutograder) await warnIfNotIsolated()
 
   try {
     const { gradebook, row } = await withCleanUp(async (after) =>

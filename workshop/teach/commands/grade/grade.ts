@@ -10,7 +10,7 @@ import { formatAuthors, type IsStudent, type Source } from "../../grade/collect/
 import { FactStore } from "../../grade/facts/fact-store.ts"
 import { hasCodeToRun, type Entry } from "../../grade/facts/facts.ts"
 import { describeProblems } from "../../grade/out/open-questions.ts"
-import { decisionsIn, publish, readGradebook } from "../../grade/publish.ts"
+import { decisionsIn, publish, readGradebook, recordOwners } from "../../grade/publish.ts"
 import type { Shard } from "../../grade/run/run-missing.ts"
 import { isCourse, openCourse, readRoster } from "../../grade/settings/course-folder.ts"
 import { requireProjects } from "../../grade/settings/settings.ts"
@@ -18,22 +18,22 @@ import { formatProjects, parseStages, type Stage } from "../../../course/stages.
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { count } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { requireSandbox, type IsolationOptions } from "../isolation.ts"
+import { requireIsolation, requireUnix, type IsolationOptions } from "../isolation.ts"
 import { gradeInAutograder, type AutograderOptions } from "./autograder.ts"
 import { printHistory } from "./history.ts"
 import { createCourseIfMissing, createRosterIfMissing } from "./new-course.ts"
 import { poll } from "./poll.ts"
 import { runSuites } from "./run-suites.ts"
-import { printCollected, printQuestion, printSummary, type AddedCollection } from "./summary.ts"
+import { printCollected, printQuestion, printSummary, printWatching, type AddedCollection } from "./summary.ts"
 import { gradeWithoutCourse, watchWithoutCourse } from "./without-course.ts"
 
-/** None of these changes a score. Whatever can is in `course.yaml`. */
 interface GradeOptions extends AutograderOptions, IsolationOptions {
   readonly jobs?: number
   /** `false` after `--no-run`. */
   readonly run: boolean
   readonly shard?: Shard
   readonly watch?: boolean
+  readonly onTime?: true
   readonly history?: string
 }
 
@@ -41,6 +41,7 @@ interface GradeOptions extends AutograderOptions, IsolationOptions {
 interface Request {
   readonly path: string
   readonly projects: readonly Stage[]
+  readonly isDeclaredOnTime: true | undefined
 }
 
 /**
@@ -54,17 +55,17 @@ export async function grade(
 ): Promise<boolean> {
   if (course !== false) return await gradeInCourse(path, projects, { ...options, course })
 
-  const { jobs = availableParallelism(), run, shard, watch, history, gradescope, classroom50 } = options
-  const needsCourse = !run || (shard ?? history ?? gradescope ?? classroom50) !== undefined
+  const { jobs = availableParallelism(), run, shard, watch, history, gradescope, classroom50, onTime } = options
+  const needsCourse = !run || (shard ?? onTime ?? history ?? gradescope ?? classroom50) !== undefined
   if (path === undefined || projects === undefined || needsCourse) {
     throw new UsageError(
-      "--no-course: expected a source, projects and no other option but --watch, --jobs or --require-bubblewrap, as in: npx workshop grade ../class 4 --no-course",
+      "--no-course: expected a source, projects and no other option but --watch, --jobs or --no-require-bubblewrap, as in: npx workshop grade ../class 4 --no-course",
     )
   }
 
-  await requireSandbox("grade", options)
-  if (watch) return await watchWithoutCourse(path, parseStages(projects), jobs)
-  return await gradeWithoutCourse(path, parseStages(projects), jobs)
+  requireUnix("grade")
+  const classOptions = { projects: parseStages(projects), jobs, requireBubblewrap: options.requireBubblewrap ?? true }
+  return watch ? await watchWithoutCourse(path, classOptions) : await gradeWithoutCourse(path, classOptions)
 }
 
 async function gradeInCourse(
@@ -78,12 +79,14 @@ async function gradeInCourse(
     return true
   }
 
-  await requireSandbox("grade", options)
+  requireUnix("grade")
   if (options.gradescope !== undefined || options.classroom50 !== undefined) {
+    // A platform gives each submission a container of its own, in which bubblewrap seldom works.
+    if (options.requireBubblewrap) await requireIsolation(["grade", path ?? ""])
     return await gradeInAutograder(path, projects, options)
   }
 
-  const request = parseRequest(path, projects, options.course)
+  const request = parseRequest(path, projects, options)
   if (options.watch) return await watch(request, options)
 
   // A shard must use the class's settings. New defaults would give results that nobody needs.
@@ -98,10 +101,17 @@ async function gradeInCourse(
     return true
   }
 
-  return await runAndPublish(options, request?.projects ?? [])
+  return await runAndPublish(options, request)
 }
 
-function parseRequest(path: string | undefined, projects: string | undefined, folder: string): Request | undefined {
+function parseRequest(
+  path: string | undefined,
+  projects: string | undefined,
+  { course: folder, onTime }: GradeOptions,
+): Request | undefined {
+  if (path === undefined && onTime) {
+    throw new UsageError("--on-time: expected the source that it is about, as in: grade ../week-3 4 --on-time")
+  }
   if (path === undefined) return undefined
   if (projects === undefined) {
     throw new UsageError(
@@ -112,7 +122,7 @@ function parseRequest(path: string | undefined, projects: string | undefined, fo
   if ((resolve(folder) + sep).startsWith(resolve(path) + sep)) {
     throw new UsageError(`${path}: the course folder ${folder} is in there; name a folder that has only submissions`)
   }
-  return { path, projects: parseStages(projects) }
+  return { path, projects: parseStages(projects), isDeclaredOnTime: onTime }
 }
 
 type Look = Source & { readonly time: number }
@@ -149,13 +159,14 @@ function requireWork({ path, projects }: Request, collected: readonly Collected[
   throw new UsageError(`${path}: no work on ${formatProjects(absent)} was found, so nothing was collected${example}`)
 }
 
-function collectInto(folder: string, { path, projects }: Request, look: Look): void {
+function collectInto(folder: string, request: Request, look: Look): void {
+  const { path, projects, isDeclaredOnTime } = request
   const line = progressLine()
   const showProgress = (done: number): void => line.show(() => `${done} of ${count(look.work.length, "upload")} read`)
-  const collected = collect(look, projects, { source: path, time: look.time }, showProgress)
+  const collected = collect(look, projects, { source: path, time: look.time, isDeclaredOnTime }, showProgress)
   line.clear()
 
-  requireWork({ path, projects }, collected, isStudentIn(folder))
+  requireWork(request, collected, isStudentIn(folder))
 
   createCourseIfMissing(folder)
   const authors = look.work.flatMap((work) => work.authors)
@@ -166,6 +177,8 @@ function collectInto(folder: string, { path, projects }: Request, look: Look): v
 
 function addToCourse(folder: string, collected: readonly Collected[]): readonly AddedCollection[] {
   const store = new FactStore(folder)
+  recordOwners(folder, store)
+
   const keyOf = (entry: Entry): string => `${entry.submission ?? ""} ${formatAuthors(entry)}`
   const known = new Set(store.read().collections.flatMap(({ entries }) => entries.map(keyOf)))
 
@@ -178,21 +191,40 @@ function addToCourse(folder: string, collected: readonly Collected[]): readonly 
   })
 }
 
-/** @param first  the projects to run first, so that two assistants who collect different ones do not run the same */
-async function runAndPublish(options: GradeOptions, first: readonly Stage[]): Promise<boolean> {
+/** @param request  its projects run first, so that two assistants who collect different ones do not run the same */
+async function runAndPublish(options: GradeOptions, request: Request | undefined): Promise<boolean> {
+  const first = request?.projects ?? []
   const { course: folder, jobs = availableParallelism(), shard, watch: isLive = false } = options
-  const store = new FactStore(folder)
+  const { requireBubblewrap = openCourse(folder).settings.requireBubblewrap, run: shouldRun } = options
+  const store = new FactStore(folder, { demandsIsolation: requireBubblewrap && shouldRun })
 
-  const problems = await runSuites(folder, store, { jobs, shard, first, shouldRun: options.run })
+  const commandIfRefused = requireBubblewrap ? commandToRepeat(options, isLive ? request : undefined) : undefined
+  const problems = await runSuites(folder, store, { jobs, shard, first, shouldRun, commandIfRefused })
   if (shard) {
     if (problems.length > 0) describeProblems(readGradebook(folder, store), problems).forEach(printQuestion)
     print("When all shards are done and their results are in one folder, run: npx workshop grade")
     return problems.length === 0
   }
 
-  const { gradebook, changes } = publish(folder, store, { problems, isLive })
-  const isComplete = printSummary(folder, gradebook, { changes, problems, collected: first })
+  const { gradebook, changes, assumptions } = publish(folder, store, { problems, isLive })
+  assumptions.forEach(printQuestion)
+  if (isLive) {
+    printWatching(folder)
+    return true
+  }
+
+  const isComplete = printSummary(folder, gradebook, { changes, problems })
   return isComplete || !options.run
+}
+
+/** What has been collected stays, so the command needs no source unless it goes on watching one. */
+function commandToRepeat({ course, shard }: GradeOptions, watched?: Request): readonly string[] {
+  return [
+    "grade",
+    ...(watched ? [watched.path, watched.projects.map(({ n }) => n).join(), "--watch"] : []),
+    ...(course === "course" ? [] : ["--course", course]),
+    ...(shard ? ["--shard", `${shard.index}/${shard.count}`] : []),
+  ]
 }
 
 const commitsIn = ({ work }: Look): string => JSON.stringify(work.map(({ authors, commit }) => [authors, commit]))
@@ -217,7 +249,7 @@ async function watch(request: Request | undefined, options: GradeOptions): Promi
     previous = look
 
     const decisions = decisionsIn(folder)
-    if (hasPushed || decisions !== published) await runAndPublish(options, request.projects)
+    if (hasPushed || decisions !== published) await runAndPublish(options, request)
     published = decisions
   }
 

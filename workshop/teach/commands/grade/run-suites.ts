@@ -1,15 +1,22 @@
 /** Runs the suites for `workshop grade`, and shows the progress. */
 import type { FactStore } from "../../grade/facts/fact-store.ts"
-import type { RunId } from "../../grade/facts/facts.ts"
+import type { Facts, RunId } from "../../grade/facts/facts.ts"
 import { startGraders } from "../../grade/run/graders.ts"
 import { isInShard, runMissing, type RunProblem, type Shard } from "../../grade/run/run-missing.ts"
 import { computeGradebook, missingRuns } from "../../grade/score/gradebook.ts"
-import { describeOtherSuites, hasOtherSuite, openCourse, readRoster } from "../../grade/settings/course-folder.ts"
+import {
+  describeOtherSuites,
+  hasOtherSuite,
+  openCourse,
+  readRoster,
+  type Course,
+} from "../../grade/settings/course-folder.ts"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { isInterrupted, withCleanUp } from "../../../lib/clean-up.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { count } from "../../../lib/text/style.ts"
-import { warnIfNotIsolated } from "../isolation.ts"
+import { findBubblewrap } from "../../../test-runner/sandbox/find-bubblewrap.ts"
+import { isExample, requireIsolation } from "../isolation.ts"
 
 interface RunSuitesOptions {
   readonly jobs: number
@@ -18,22 +25,25 @@ interface RunSuitesOptions {
   readonly first: readonly Stage[]
   /** If not, the settings are still checked. */
   readonly shouldRun: boolean
+  /** The words of a command that would run them again. It is `undefined` if bubblewrap is not required. */
+  readonly commandIfRefused: readonly string[] | undefined
 }
 
 /**
  * Runs every submission that counts and has no result yet.
  * @returns why some of them still have none
- * @throws UsageError for a wrong setting or private test, before any submission has run
+ * @throws UsageError for a wrong setting or private test, or a missing sandbox, before any submission has run
  */
 export async function runSuites(
   folder: string,
   store: FactStore,
   options: RunSuitesOptions,
 ): Promise<readonly RunProblem[]> {
-  const { jobs, shard, first, shouldRun } = options
+  const { jobs, shard, first, shouldRun, commandIfRefused } = options
   const course = openCourse(folder)
 
-  const missing = missingRuns(computeGradebook(course, readRoster(folder), store.read()))
+  const facts = store.read()
+  const missing = missingRuns(computeGradebook(course, readRoster(folder), facts))
   const wanted = shouldRun ? missing.filter((run) => !shard || isInShard(run, shard)) : []
 
   const hasDroppedTests = ({ n }: Stage): boolean => (course.settings.projects[n]?.dropped.length ?? 0) > 0
@@ -56,7 +66,9 @@ export async function runSuites(
     const graders = await startGraders(course, after)
     for (const stage of toCheck) await graders.check(stage)
     if (runs.length === 0) return heldBack
-    await warnIfNotIsolated()
+
+    const isolationOf = await isolationsIn(course, facts)
+    if (commandIfRefused && runs.some((run) => isolationOf(run) === "none")) await requireIsolation(commandIfRefused)
 
     const line = progressLine()
     const started = performance.now()
@@ -69,13 +81,25 @@ export async function runSuites(
     }
 
     showProgress()
-    const problems = await runMissing(inOrder(runs, first), { course, store, runSuite: graders.run, jobs, onRun })
+    const problems = await runMissing(inOrder(runs, first), { store, runSuite: graders.run, isolationOf, jobs, onRun })
     line.clear()
 
     const seconds = ((performance.now() - started) / 1000).toFixed(1)
     print(`Ran ${count(runs.length - problems.length, "submission")} in ${seconds} s.`)
     return [...heldBack, ...problems]
   })
+}
+
+/** Returns a function that says how a submission would be isolated on this machine. */
+async function isolationsIn({ settings }: Course, { collections }: Facts) {
+  const { bubblewrap } = await findBubblewrap()
+  const examples = collections.flatMap(({ source, entries }) => entries.filter((entry) => isExample(source, entry)))
+
+  return ({ submission }: RunId) => {
+    if (settings.trusted.includes(submission)) return "trusted"
+    if (bubblewrap) return "bubblewrap"
+    return examples.some((entry) => entry.submission === submission) ? "example" : "none"
+  }
 }
 
 /**

@@ -5,14 +5,15 @@ import { formatAuthors, type Source } from "../../grade/collect/source.ts"
 import { hasCodeToRun, type Collection } from "../../grade/facts/facts.ts"
 import { changesFile, type ScoreChange } from "../../grade/out/changes.ts"
 import { isForPlatform } from "../../grade/out/grades-csv.ts"
-import { notices, openQuestions, type OpenQuestion } from "../../grade/out/open-questions.ts"
+import { notices, openQuestions } from "../../grade/out/open-questions.ts"
+import type { OpenQuestion } from "../../grade/out/question.ts"
 import { formatProjectHeading, formatScore, states } from "../../grade/out/sentences.ts"
 import { summarize } from "../../grade/out/statistics.ts"
 import { outFolderOf } from "../../grade/publish.ts"
 import type { RunProblem } from "../../grade/run/run-missing.ts"
 import type { Gradebook } from "../../grade/score/gradebook.ts"
 import type { Settings } from "../../grade/settings/settings.ts"
-import { formatProjects, stagesOf, type Stage } from "../../../course/stages.ts"
+import { formatProjects, stagesOf } from "../../../course/stages.ts"
 import { formatList } from "../../../lib/text/list.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, count, dim, formatSome, oneLine, wrap, yellow } from "../../../lib/text/style.ts"
@@ -46,6 +47,8 @@ export function printCollected(settings: Settings, source: Source, all: readonly
       `Collected project ${project}: ${count(found, "submission")}, ${added} new${more}. ${dim(`This is collection ${id}.`)}`,
     )
 
+    if (collection.isDeclaredOnTime) print("You have said that this work was handed in by its deadline.")
+
     const isVoid = settings.void.some((each) => each.collection === id)
     if (isVoid) warn("course.yaml says that this collection is void. To make it count, delete that line")
   }
@@ -70,7 +73,6 @@ export function printSourceWarnings({ skipped, warnings }: Source): void {
 
 /** What one run of `grade` has done. */
 interface RunSummary {
-  readonly collected: readonly Stage[]
   readonly changes: readonly ScoreChange[]
   readonly problems: readonly RunProblem[]
 }
@@ -79,18 +81,9 @@ interface RunSummary {
  * Prints a line for each project, the scores that have changed, and what is still open.
  * @returns whether nothing is open
  */
-export function printSummary(
-  folder: string,
-  gradebook: Gradebook,
-  { collected, changes, problems }: RunSummary,
-): boolean {
+export function printSummary(folder: string, gradebook: Gradebook, { changes, problems }: RunSummary): boolean {
   if (gradebook.projects.length > 0) print(`\n${formatTable(gradebook)}`)
   else print("No project has been collected yet. To collect one, run: npx workshop grade SOURCE PROJECT")
-
-  const justCollected = gradebook.projects.filter(({ stage }) => collected.includes(stage))
-  if (justCollected.some((project) => summarize(gradebook, project).untimed > 0)) {
-    print(dim('Work that came without a time is not late, unless you set one under "times".'))
-  }
 
   printChanges(folder, changes)
 
@@ -112,6 +105,12 @@ export function printSummary(
   }
 
   return questions.length === 0
+}
+
+/** While it watches, `grade` shows progress. Scores and questions are for a run without `--watch`. */
+export function printWatching(folder: string): void {
+  const out = outFolderOf(folder)
+  print(`Updated ${bold(join(out, "wall.html"))} and ${bold(join(out, "report.html"))}. Watching, until Ctrl-C.`)
 }
 
 export function printChanges(folder: string, changes: readonly ScoreChange[]): void {

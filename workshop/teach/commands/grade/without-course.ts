@@ -11,31 +11,45 @@ import { inParallel } from "../../../lib/concurrency.ts"
 import { hashFiles } from "../../../lib/files.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { count, dim, messageOf } from "../../../lib/text/style.ts"
-import { warnIfNotIsolated } from "../isolation.ts"
+import { isExample, requireIsolation } from "../isolation.ts"
 import { cellsFor, formatTables, notJudged, type Cells, type Table } from "./class-table.ts"
 import { poll } from "./poll.ts"
 import { printSourceWarnings } from "./summary.ts"
 
+interface ClassOptions {
+  readonly projects: readonly Stage[]
+  readonly jobs: number
+  readonly requireBubblewrap: boolean
+}
+
 /** @returns whether everybody's work could be judged */
-export async function gradeWithoutCourse(path: string, projects: readonly Stage[], jobs: number): Promise<boolean> {
+export async function gradeWithoutCourse(path: string, options: ClassOptions): Promise<boolean> {
   const source = findSubmissions(path, { fetchClones: false })
   printSourceWarnings(source)
-  await warnIfNotIsolated()
+  await requireSandboxFor(path, source.work, options)
 
   const tables = await withCleanUp(async (after) => {
     const graders = await startGraders(defaultCourse(), after)
-    return await runClass(source.work, { projects, graders, jobs })
+    return await runClass(source.work, { ...options, graders })
   })
   print(formatTables(tables))
 
   return tables.every(({ rows }) => rows.every(({ kind }) => kind !== "unknown"))
 }
 
-export async function watchWithoutCourse(path: string, projects: readonly Stage[], jobs: number): Promise<never> {
-  await warnIfNotIsolated()
+async function requireSandboxFor(
+  path: string,
+  work: readonly FoundWork[],
+  { projects, requireBubblewrap }: ClassOptions,
+  more: readonly string[] = [],
+): Promise<void> {
+  if (!requireBubblewrap || work.every((found) => isExample(path, found))) return
+  await requireIsolation(["grade", path, projects.map(({ n }) => n).join(), "--no-course", ...more])
+}
 
+export async function watchWithoutCourse(path: string, options: ClassOptions): Promise<never> {
   return await withCleanUp(async (after) => {
-    const update = followClass(path, { projects, graders: await startGraders(defaultCourse(), after), jobs })
+    const update = followClass(path, { ...options, graders: await startGraders(defaultCourse(), after) })
     await update()
     return await poll(update)
   })
@@ -52,6 +66,7 @@ export function followClass(path: string, options: RunOptions): () => Promise<vo
   return async () => {
     discardFoundWork()
     const source = findSubmissions(path)
+    await requireSandboxFor(path, source.work, options, ["--watch"])
     const tables = formatTables(await runClass(source.work.filter(isMainWork), { ...options, graders }))
 
     const state = [tables, ...source.skipped, ...source.warnings].join("\n")
@@ -78,14 +93,15 @@ function rememberingResults({ check, run }: Graders): Graders {
   return { check, run: runOnce }
 }
 
-interface RunOptions {
-  readonly projects: readonly Stage[]
+interface RunOptions extends ClassOptions {
   readonly graders: Graders
-  readonly jobs: number
 }
 
 async function runClass(all: readonly FoundWork[], { projects, graders, jobs }: RunOptions): Promise<readonly Table[]> {
-  const course = defaultCourse()
+  // The table is about the required tests, so a file that could only earn a bonus need not be readable.
+  const defaults = defaultCourse()
+  const course = { ...defaults, settings: { ...defaults.settings, bonusPercent: 0 } }
+
   const students = all.map((work) => ({ work, cells: new Map<Stage, Cells>() }))
   const runs = projects.flatMap((stage) => students.map((student) => ({ stage, ...student })))
 

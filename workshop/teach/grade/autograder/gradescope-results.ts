@@ -3,8 +3,9 @@ import type { EarlierSubmissions } from "../collect/gradescope.ts"
 import type { CountedBefore } from "../collect/source.ts"
 import { formatFeedback, formatOverview, formatProjectFeedback } from "../out/feedback.ts"
 import { formatOutcome, formatProjectHeading } from "../out/sentences.ts"
+import { arrivalAt, isProvedAfter } from "../score/arrival.ts"
 import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"
-import { cameAfterClosing, latenessOf, type Deadline } from "../score/lateness.ts"
+import { latenessOf, type Deadline } from "../score/lateness.ts"
 import { scoreFor } from "../score/points.ts"
 import type { ProjectScore } from "../score/project-score.ts"
 import type { Settings } from "../settings/settings.ts"
@@ -12,8 +13,8 @@ import { formatTime } from "../settings/times.ts"
 
 /**
  * Returns the contents of the file, with a test for each project. As in a course folder, the best submission counts.
- * Gradescope hands back only the latest earlier results, so each result passes on our notes about the best so far. A run
- * that is killed loses them, and then the earlier totals are all that is left.
+ * Gradescope hands back only the latest earlier results, so each result passes on our notes about the best so far. A
+ * run that is killed loses them, and then the earlier totals are all that is left.
  */
 export function toGradescope(gradebook: Gradebook, row: Row, before: EarlierSubmissions): object {
   const { countedBefore = [], bestEarlierScore = 0 } = before
@@ -72,12 +73,12 @@ function betterThan(score: ProjectScore, countedBefore: readonly CountedBefore[]
 }
 
 function scoreOf({ share, time }: CountedBefore, points: number, deadline: Deadline, settings: Settings): number {
-  const arrival = { kind: "exact", time, by: "platform" } as const
-  if (cameAfterClosing(arrival, deadline)) return 0
+  const arrival = arrivalAt(time, "platform")
+  if (isProvedAfter(arrival, deadline.closes ?? Infinity)) return 0
   return scoreFor(share, points, latenessOf(arrival, deadline, settings).penaltyPercent)
 }
 
 function noteFor({ project, best }: ProjectScore): CountedBefore | undefined {
-  if (best?.arrival.kind !== "exact") return undefined
-  return { project: project.stage.n, submission: best.id, time: best.arrival.time, share: best.verdict.share }
+  if (best?.arrival.by !== "platform") return undefined
+  return { project: project.stage.n, submission: best.id, time: best.arrival.latest, share: best.verdict.share }
 }

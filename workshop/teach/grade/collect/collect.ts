@@ -4,7 +4,8 @@ import { hashFiles, hashOf } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { clip, oneLine } from "../../../lib/text/style.ts"
 import { isNamedByPlatform } from "../../people/person.ts"
-import type { Collection, Entry, ProjectFiles } from "../facts/facts.ts"
+import { currentFormat, type Collection, type Entry, type ProjectFiles } from "../facts/facts.ts"
+import { ownFilesIn } from "./own-files.ts"
 import { readProjects } from "./read-submission.ts"
 import { formatAuthors, type FoundWork, type Source } from "./source.ts"
 import { openUpload } from "./upload-contents.ts"
@@ -19,8 +20,8 @@ export interface Collected {
   readonly uploads: readonly UploadCopy[]
 }
 
-/** Where and when the instructor looked. */
-type Look = Pick<Collection, "source" | "time">
+/** Where and when the instructor looked, and what they said about it. */
+type Look = Pick<Collection, "source" | "time" | "isDeclaredOnTime">
 
 /** Reads everybody's files once, and returns a collection for each of the projects. */
 export function collect(
@@ -42,9 +43,10 @@ export function collect(
   return projects.map((stage) => {
     const findings = all.filter((finding) => finding.stage === stage)
     const entries = findings.flatMap((finding) => finding.entries)
+    const id = collectionId(stage, entries)
 
     return {
-      collection: { id: collectionId(stage, entries), project: stage.n, ...look, fetched: source.fetched, entries },
+      collection: { format: currentFormat, id, project: stage.n, ...look, fetched: source.fetched, entries },
       submissions: new Map(findings.flatMap(({ submissions }) => [...submissions])),
       uploads: findings.flatMap(({ upload }) => upload ?? []),
     }
@@ -60,6 +62,7 @@ interface Finding {
 }
 
 const maxRemarks = 20
+const maxNamedFiles = 200
 const maxReasons = 3
 const maxReasonLength = 300
 
@@ -68,6 +71,7 @@ function findingsIn(found: FoundWork, projects: readonly Stage[], look: Look, se
   const listed = listUpload(found.folder)
   const copy = copyOf(listed)
   const contents = openUpload(listed)
+  const ownFiles = atMost(maxNamedFiles, ownFilesIn(contents))
   const read = memoize((parent: string | undefined) => readProjects(found, contents, projects, parent))
 
   return projects.map((stage) => {
@@ -78,7 +82,7 @@ function findingsIn(found: FoundWork, projects: readonly Stage[], look: Look, se
     const upload = found.commit === undefined || unreadable.length > 0 ? copy : undefined
     const { commit, remarks } = read(undefined)
     const allRemarks = [...(upload?.remarks ?? []), ...notes.remarks, ...remarks]
-    const common = { commit, upload: upload?.id, remarks: atMost(maxRemarks, allRemarks) }
+    const common = { commit, upload: upload?.id, remarks: atMost(maxRemarks, allRemarks), files: ownFiles }
 
     const entries: Entry[] = []
     const submissions = new Map<string, ProjectFiles>()
@@ -181,6 +185,6 @@ function toEntry(found: FoundWork, submission: string | null): Omit<Entry, "comm
   const earlier = found.countedBefore?.filter((before) => before.submission === submission) ?? []
   const time = found.time === undefined ? null : Math.min(found.time, ...earlier.map((before) => before.time))
 
-  const { authors, repository = null, branch, doubt } = found
-  return { authors, submission, time, repository, branch, doubt }
+  const { authors, repository = null, branch, doubt, isNotMarkedLate } = found
+  return { authors, submission, time, isNotMarkedLate, repository, branch, doubt }
 }

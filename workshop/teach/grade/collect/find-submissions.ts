@@ -255,9 +255,11 @@ function groupByStudent(
   const work = [...people.values()].map(({ student, id, items }): FoundWork => {
     const authors = [{ student: oneLine(student), id, email: null }]
     const doubt = items.some(({ name }) => isMarkedLate(name)) ? "marked late" : undefined
+    const isFromCanvas = id !== null && items.every(({ name }) => canvasName.test(name))
+    const isNotMarkedLate = (isFromCanvas && doubt === undefined) || undefined
     const { folder, incomplete } = placeOf(items)
     const paths = items.map(({ path }) => path)
-    return { authors, folder, doubt, incomplete: whatIsLeftOutOf(paths, leftOut) ?? incomplete }
+    return { authors, folder, doubt, isNotMarkedLate, incomplete: whatIsLeftOutOf(paths, leftOut) ?? incomplete }
   })
   return { work, skipped, fetched: [], warnings: [] }
 }

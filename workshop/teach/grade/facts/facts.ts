@@ -7,6 +7,9 @@ import type { ClassList } from "../../people/class-list.ts"
 import { person } from "../../people/person.ts"
 import { testRecord } from "./test-record.ts"
 
+/** The format that we write. A course folder states it, and so does each collection, since folders can be merged. */
+export const currentFormat = 2
+
 /** A submission's files, keyed by paths that start with `projects/`. */
 export type ProjectFiles = ReadonlyMap<string, Buffer>
 
@@ -36,6 +39,8 @@ const entry = z.object({
   upload: z.string().optional(),
   /** When it was handed in, if the platform says so. */
   time: z.number().nullable(),
+  /** Whether it is from Canvas, which marks late work, and has not marked this. */
+  isNotMarkedLate: z.literal(true).optional(),
   commit: z.string().nullable(),
   /** The address of the git repository that the work is from, if any. For a clone, it ends in `#branch`. */
   repository: z.string().nullable(),
@@ -46,10 +51,13 @@ const entry = z.object({
   doubt: z.enum(doubts).optional(),
   /** Notes on the files for the feedback, such as which were ignored and why. */
   remarks: z.array(z.string()).readonly(),
+  /** The paths in the upload, apart from the files that are still the same as ours. */
+  files: z.array(z.string()).readonly().optional(),
 })
 
 /** One look at a source, for one project. */
 export const collection = z.object({
+  format: z.number().default(1),
   /** The project and a digest of the entries. Collecting the same work again gives the same id. */
   id: z.string(),
   project: z.number(),
@@ -59,14 +67,24 @@ export const collection = z.object({
   source: z.string(),
   /** The repositories that were fetched successfully. Work that is not in `entries` was not in them at `time`. */
   fetched: z.array(z.string()).readonly(),
+  /** Whether the instructor has said, with `--on-time`, that all of this work was handed in by its deadline. */
+  isDeclaredOnTime: z.literal(true).optional(),
   entries: z.array(entry).readonly(),
 })
 
-/** Whom an alias has stood for in a project: see `score/aliases.ts`. */
+/** Whom an alias, or the name of one upload, has stood for in a project: see `score/authors.ts`. */
 export const membership = z.object({ alias: z.string(), project: z.number(), members: z.array(person).readonly() })
+
+/**
+ * What kept a run from the instructor's machine: bubblewrap, or `none` but Node's own restrictions. A `trusted`
+ * submission and our `example` class need nothing.
+ */
+const isolation = z.enum(["bubblewrap", "none", "trusted", "example"])
 
 /** One run of a suite on a submission. */
 export const result = z.object({
+  /** Format 1 does not record it. */
+  isolation: isolation.optional(),
   tests: z.array(testRecord).readonly(),
   /** Whether the run had private tests or seeds, so that its messages must be kept from the student. */
   hasSecrets: z.boolean(),
@@ -98,6 +116,16 @@ export type Membership = Readonly<z.infer<typeof membership>>
 export type Result = Readonly<z.infer<typeof result>>
 export type MarkedPaper = Readonly<z.infer<typeof markedPaper>>
 export type ExamMarking = Readonly<z.infer<typeof examMarking>>
+
+/** A collection in which a student had a certain submission. */
+export interface Sighting {
+  readonly collection: Collection
+  readonly entry: Entry
+}
+
+export function isFailedFetch({ entry, collection }: Sighting): boolean {
+  return entry.repository !== null && !collection.fetched.includes(entry.repository)
+}
 
 export const hasCodeToRun = ({ submission, unreadable }: Entry): boolean =>
   submission !== null && unreadable === undefined

@@ -20,7 +20,7 @@ export function describeSubmission(
 /** Says where a submission is from, when it came, and whose it is. */
 export function describeOrigin(submission: Submission, { settings, pathOfUpload }: Gradebook): readonly string[] {
   const { timeZone, trusted } = settings
-  const { id, sighting, foundIn, standing } = submission
+  const { id, sighting, foundIn, files, standing } = submission
   const { collection, entry, students } = sighting
   const commit = entry.commit === null ? "" : `, commit ${entry.commit.slice(0, 12)}`
 
@@ -32,6 +32,8 @@ export function describeOrigin(submission: Submission, { settings, pathOfUpload 
   if (others.length > 0) sentences.push(`It is also in ${formatSome(others)}.`)
   if (students.length > 1) sentences.push(`It is the work of ${formatList(students.map(formatPerson))}.`)
   if (trusted.includes(id)) sentences.push("It is trusted, and runs outside the sandbox.")
+
+  if (files.length > 0) sentences.push(`It came with these files of the student's own: ${files.join(", ")}.`)
 
   const upload = pathOfUpload(entry)
   if (upload !== undefined) sentences.push(`As it came: ${upload}`)
@@ -53,7 +55,8 @@ export function describeScoring(
     verdict.isOnOwnEarlierProjects === true && "It ran on the student's own earlier projects.",
     ...describeCounts(verdict, project, settings),
     ...describeArithmetic({ ...submission, verdict }, project, settings),
-    verdict.isInconsistent && "Two runs gave different verdicts, and the better one is used.",
+    verdict.isInconsistent && "Two runs gave different scores, and this is the better one.",
+    verdict.isolation === "none" && "It ran without bubblewrap.",
   ]
   return sentences.filter((sentence) => sentence !== false)
 }

@@ -2,7 +2,7 @@
  * What keeps a gradebook from being complete, and what the instructor can do about each thing. The terminal and the
  * report show the same list.
  */
-import { count, formatList, formatSome } from "../../../lib/text/style.ts"
+import { count, formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import type { RunProblem } from "../run/run-missing.ts"
@@ -10,14 +10,9 @@ import type { Gradebook } from "../score/gradebook.ts"
 import type { ProjectScore } from "../score/project-score.ts"
 import type { Submission } from "../score/submissions.ts"
 import { formatTime } from "../settings/times.ts"
+import { aboutUnclaimed, noticesAboutAuthors } from "./author-questions.ts"
+import { quoteStudent, type OpenQuestion } from "./question.ts"
 import { describeUndecided, formatScore } from "./sentences.ts"
-
-export interface OpenQuestion {
-  /** What is the matter, and what to do. */
-  readonly text: string
-  /** A line or two for each case. Where a setting is the answer, they can be copied to `course.yaml`. */
-  readonly cases: readonly string[]
-}
 
 interface StudentsSubmission extends Submission {
   readonly student: Student
@@ -43,16 +38,16 @@ function undecided(gradebook: Gradebook): readonly StudentsSubmission[] {
 const describeWhose = ({ student, score }: Pick<StudentsSubmission, "student" | "score">): string =>
   `${formatPerson(student)}, project ${score.project.stage.n}`
 
-/** Names a student for `course.yaml`. JSON's quotes are also YAML's. */
-const quoteStudent = ({ student, id, email }: Student): string => JSON.stringify(email ?? id ?? student)
-
 export function openQuestions(gradebook: Gradebook, problems: readonly RunProblem[]): readonly OpenQuestion[] {
   const questions = [
-    aboutUnknownAuthors(gradebook),
+    aboutUnbegun(gradebook),
+    ...aboutUnclaimed(gradebook),
     aboutUncollected(gradebook),
     aboutExtensions(gradebook),
     aboutUnreadable(gradebook),
+    ...aboutUntimed(gradebook),
     aboutDoubts(gradebook),
+    aboutDisagreeingRuns(gradebook),
     ...describeProblems(gradebook, problems),
     aboutUntried(gradebook, problems),
     aboutExams(gradebook),
@@ -60,15 +55,15 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
   return questions.filter(({ cases }) => cases.length > 0)
 }
 
-export function aboutUnknownAuthors(gradebook: Gradebook): OpenQuestion {
-  const waiting = allScores(gradebook).filter(({ score }) => waitsFor(score) === "decision" && score.open.length === 0)
-  const names = [...new Set(waiting.map(({ student }) => formatPerson(student)))]
-  const effect =
-    names.length > 0 ? ` Until then, there is no score for ${formatSome(names)}, whose work it could be.` : ""
+function aboutUnbegun({ projects }: Gradebook): OpenQuestion {
+  const latest = projects.flatMap(({ collections, unbegun }) => unbegun.filter((each) => each === collections.at(-1)))
 
   return {
-    text: `The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or in course.yaml, write a line NAME: STUDENT under "aliases", or - NAME under "ignored".${effect}`,
-    cases: gradebook.unknownAuthors.map((author) => JSON.stringify(formatPerson(author))),
+    text: 'Nobody has begun the project in these collections, so the download or the project\'s number may be wrong. Collect the right one, or copy the line to "void" in course.yaml. If it is right after all, list its id under "confirmed".',
+    cases: latest.flatMap(({ id, project, source }) => [
+      `# Project ${project}, from ${source}.`,
+      `- { collection: ${id}, reason: Wrong download }`,
+    ]),
   }
 }
 
@@ -127,10 +122,55 @@ function aboutUnreadable(gradebook: Gradebook): OpenQuestion {
   }
 }
 
+const doubtOf = ({ standing }: Submission) => (standing.kind === "in doubt" ? standing.doubt : undefined)
+
+/** With more than these, a line for each would bury the answer for all. */
+const maxListedUntimed = 10
+
+/** Asks once for each collection that has work without a time. */
+function aboutUntimed(gradebook: Gradebook): readonly OpenQuestion[] {
+  const untimed = undecided(gradebook).filter((submission) => doubtOf(submission) === "no time")
+  const format = (time: number): string => formatTime(time, gradebook.settings.timeZone)
+
+  return [...new Set(untimed.map(({ sighting }) => sighting.collection))].map((collection) => {
+    const { id, project, source, time } = collection
+    const own = untimed.filter(({ sighting }) => sighting.collection === collection)
+    const lines = own.flatMap((each) => [
+      `# ${describeWhose(each)}. ${describeEffect(each)}`,
+      formatSetting(each, "time: YYYY-MM-DD HH:MM"),
+    ])
+    const names = formatSome(own.map(({ student }) => formatPerson(student)))
+
+    return {
+      text: `Project ${project} was collected from ${source} at ${format(time)}, after its deadline, and nothing says when this work came. If all of it was on time, collect it again with --on-time. Otherwise, copy the first line to "times" in course.yaml, with the time at which it was handed in. A line for one submission overrides that.`,
+      cases: [
+        `- { collection: ${id}, time: YYYY-MM-DD HH:MM }`,
+        ...(own.length <= maxListedUntimed ? lines : [`# It has the work of ${names}. --history shows their ids.`]),
+      ],
+    }
+  })
+}
+
+/** Says what a submission in doubt would do to its student's score. */
+function describeEffect({ standing, score }: StudentsSubmission): string {
+  const earned = "verdict" in standing ? standing.verdict.score : 0
+  const instead = score.best ? `, instead of ${score.best.verdict.score}` : ""
+  return `It would get ${formatScore(earned, score.project.points)}${instead}.`
+}
+
+function aboutDisagreeingRuns(gradebook: Gradebook): OpenQuestion {
+  const submissions = undecided(gradebook).filter((submission) => doubtOf(submission) === "runs disagree")
+  return {
+    text: "Two runs of these submissions gave different scores. Delete the files in results/ whose names begin with its id, and `npx workshop grade` runs it again.",
+    cases: submissions.map((submission) => `${submission.id}: ${describeWhose(submission)}`),
+  }
+}
+
 function aboutDoubts(gradebook: Gradebook): OpenQuestion {
   const cases = undecided(gradebook).flatMap((submission) => {
-    const { standing, sighting, score } = submission
-    if (standing.kind !== "in doubt") return []
+    const { sighting } = submission
+    const doubt = doubtOf(submission)
+    if (doubt === undefined || doubt === "no time" || doubt === "runs disagree") return []
 
     const { id, time } = sighting.collection
     const format = (moment: number): string => formatTime(moment, gradebook.settings.timeZone)
@@ -140,11 +180,9 @@ function aboutDoubts(gradebook: Gradebook): OpenQuestion {
     const answer = time <= due ? format(time) : "YYYY-MM-DD HH:MM"
     const deadline = time <= due ? "" : `, and was due at ${format(due)}`
 
-    const earned = formatScore(standing.verdict.score, score.project.points)
-    const instead = score.best ? `, instead of ${score.best.verdict.score}` : ""
     return [
       `# ${describeWhose(submission)}: ${describeUndecided(submission)}.`,
-      `# It would get ${earned}${instead}. It is from collection ${id}${deadline}.`,
+      `# ${describeEffect(submission)} It is from collection ${id}${deadline}.`,
       formatSetting(submission, `time: ${answer}`),
     ]
   })
@@ -162,7 +200,7 @@ function aboutExams({ rows }: Gradebook): OpenQuestion {
       .map(({ exam }) => `${formatPerson(student)}, ${exam.name}`),
   )
   return {
-    text: "These exam papers have an answer that a person must grade. Then run `npx workshop exam mark` again.",
+    text: "These exam papers have an answer that a person must grade, or that the answer sheet lacks. `npx workshop exam mark` says which.",
     cases,
   }
 }
@@ -213,12 +251,7 @@ function countByProject(submissions: readonly StudentsSubmission[]): readonly st
 
 /** What the instructor should know, although nothing waits for a decision. */
 export function notices(gradebook: Gradebook): readonly OpenQuestion[] {
-  const all = [
-    aboutNotDue(gradebook),
-    aboutFormerTeams(gradebook),
-    aboutUnusedAliases(gradebook),
-    aboutInconsistent(gradebook),
-  ]
+  const all = [aboutNotDue(gradebook), ...noticesAboutAuthors(gradebook), aboutInconsistent(gradebook)]
   return all.filter(({ cases }) => cases.length > 0)
 }
 
@@ -238,24 +271,11 @@ function aboutNotDue(gradebook: Gradebook): OpenQuestion {
   }
 }
 
-function aboutUnusedAliases({ authors }: Gradebook): OpenQuestion {
-  return { text: "These aliases fit none of the work that has been collected so far.", cases: authors.aliases.unused }
-}
-
-function aboutFormerTeams({ authors }: Gradebook): OpenQuestion {
-  return {
-    text: 'These teams have changed, and their earlier work stays with the members of that time. To confirm or correct that, name the projects under "aliases", as in: team-1: { 4: [ada, ben], 5-11: [ada, cleo] }',
-    cases: [...authors.aliases.formerTeams.values()].map(
-      ({ alias, project, members }) => `${alias}, project ${project}: ${formatList(members.map(formatPerson))}`,
-    ),
-  }
-}
-
 function aboutInconsistent(gradebook: Gradebook): OpenQuestion {
   const isInconsistent = ({ standing }: Submission): boolean =>
     standing.kind === "graded" && standing.verdict.isInconsistent
   return {
-    text: "Two runs gave different verdicts for these submissions. The better one is used.",
+    text: "Two runs gave different scores for these submissions. The better one is used.",
     cases: allScores(gradebook)
       .filter(({ score }) => score.submissions.some(isInconsistent))
       .map(describeWhose),

@@ -1,6 +1,7 @@
-/** Formats `report.html`, which shows the instructor the whole class, and `wall.html`, which the class may see. */
+/** Formats `report.html`, which shows the instructor the whole class. */
 import { titleOf } from "../../../course/stages.ts"
-import { count } from "../../../lib/text/style.ts"
+import { count, formatList } from "../../../lib/text/style.ts"
+import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
 import { hasCodeToRun } from "../facts/facts.ts"
 import type { RunProblem } from "../run/run-missing.ts"
@@ -9,13 +10,13 @@ import { cellOf } from "../score/outcome.ts"
 import type { ProjectScore } from "../score/project-score.ts"
 import type { GradedProject } from "../score/submissions.ts"
 import { formatTime } from "../settings/times.ts"
+import { reasons } from "./author-questions.ts"
 import { StudentLink } from "./history-page.tsx"
 import { Obstacles } from "./obstacles.tsx"
 import { notices, openQuestions } from "./open-questions.ts"
 import { Prose } from "../../../web/prose.tsx"
 import { formatPage } from "./page.tsx"
-import { formatCap } from "./safety.ts"
-import { formatOutcome, formatProjectHeading, stateOf, states, type State } from "./sentences.ts"
+import { stateOf, states, type State } from "./sentences.ts"
 import { summarize } from "./statistics.ts"
 
 interface SectionProps {
@@ -29,7 +30,7 @@ export function formatReportPage(gradebook: Gradebook, problems: readonly RunPro
   const links = (
     <>
       <a href="#glance">At a glance</a> <a href="#stuck">Where it is stuck</a> <a href="#scores">Scores</a>{" "}
-      <a href="#collections">Collections</a>
+      <a href="#uploads">Uploads</a> <a href="#collections">Collections</a>
     </>
   )
 
@@ -53,6 +54,10 @@ export function formatReportPage(gradebook: Gradebook, problems: readonly RunPro
         Click a name or a score to read that student's code, and to see why one of their submissions counts.
       </p>
       <Scores gradebook={gradebook} />
+      <h2 id="uploads">Whose each upload is</h2>
+      {projects.map((project) => (
+        <Uploads gradebook={gradebook} project={project} />
+      ))}
       <h2 id="collections">Collections</h2>
       <Collections gradebook={gradebook} />
     </>
@@ -179,8 +184,39 @@ function ExamCell({ score: { outcome } }: { readonly score: ExamScore }) {
   )
 }
 
+function Uploads({ gradebook, project }: SectionProps & { readonly project: GradedProject }) {
+  const all = gradebook.authors.attributions.filter(({ upload }) => upload.collection?.project === project.stage.n)
+  const distinct = [...new Map(all.map((each) => [each.upload.name, each])).values()]
+
+  return (
+    <details>
+      <summary>
+        {titleOf(project.stage)}: {count(distinct.length, "upload")}
+      </summary>
+      <div class="scroll" tabindex={0} role="region" aria-label={`The uploads of project ${project.stage.n}`}>
+        <table class="list">
+          <tr>
+            <th>Upload</th>
+            <th>Student</th>
+            <th>Reason</th>
+          </tr>
+          {distinct.map(({ upload, students = [], reason }) => (
+            <tr>
+              <td>
+                <code>{upload.name}</code>
+              </td>
+              <td>{formatList(students.map(formatPerson))}</td>
+              <td>{reasons[reason]}</td>
+            </tr>
+          ))}
+        </table>
+      </div>
+    </details>
+  )
+}
+
 function Collections({ gradebook: { collections, settings } }: SectionProps) {
-  const rows = collections.toReversed().map(({ id, time, source, entries, voidReason }) => (
+  const rows = collections.toReversed().map(({ id, time, source, entries, voidReason, isDeclaredOnTime }) => (
     <tr>
       <td>
         <code>{id}</code>
@@ -188,7 +224,7 @@ function Collections({ gradebook: { collections, settings } }: SectionProps) {
       <td>{formatTime(time, settings.timeZone)}</td>
       <td>{source}</td>
       <td>{entries.filter(hasCodeToRun).length}</td>
-      <td>{voidReason !== undefined && `void: ${voidReason}`}</td>
+      <td>{voidReason === undefined ? isDeclaredOnTime && "--on-time" : `void: ${voidReason}`}</td>
     </tr>
   ))
 
@@ -211,39 +247,5 @@ function Collections({ gradebook: { collections, settings } }: SectionProps) {
         </table>
       </div>
     </>
-  )
-}
-
-/** Formats each student's progress in large type, without ids or failed tests, for a screen that everyone can see. */
-export function formatWallPage({ projects, rows }: Gradebook): string {
-  const table = (
-    <table class="scores wall">
-      <tr>
-        <th>Student</th>
-        {projects.map(({ stage }) => (
-          <th>{formatProjectHeading(stage)}</th>
-        ))}
-      </tr>
-      {rows.map((row) => (
-        <tr>
-          <th scope="row">{row.student.student}</th>
-          {row.projects.map((score) => (
-            <WallCell score={score} />
-          ))}
-        </tr>
-      ))}
-    </table>
-  )
-  return formatPage("Class progress", table, { isLive: true })
-}
-
-function WallCell({ score }: { readonly score: ProjectScore }) {
-  const state = stateOf(score)
-  const note = state === "does not load" ? state : score.best && formatCap(score.best.verdict)
-  return (
-    <td class={classOf(state)}>
-      {state === "done" && "✔ "}
-      {formatOutcome(score.outcome, score.project.points)} {note !== undefined && <small>{note}</small>}
-    </td>
   )
 }

@@ -2,10 +2,11 @@
 import type { Stage } from "../../../course/stages.ts"
 import { count } from "../../../lib/text/style.ts"
 import { loadErrorIn } from "../run/test-records.ts"
+import { graceMinutes, type Arrival } from "../score/arrival.ts"
 import type { ReasonToDecide } from "../score/doubt.ts"
-import type { Arrival } from "../score/lateness.ts"
 import type { Outcome } from "../score/outcome.ts"
-import { isDone, isNotStarted, type ProjectScore } from "../score/project-score.ts"
+import { isDone, type ProjectScore } from "../score/project-score.ts"
+import { isNotStarted } from "../score/unbegun.ts"
 import type { GradedProject, Submission } from "../score/submissions.ts"
 import { formatTime } from "../settings/times.ts"
 
@@ -70,6 +71,9 @@ export function describeOutcome(score: ProjectScore, timeZone: string): string |
       if (outcome.waitsFor === "download") {
         return "There is no score yet, because the work in Moodle has not been collected."
       }
+      if (outcome.waitsFor === "confirmation") {
+        return "There is no score yet, because the work that was collected may be that of another week."
+      }
 
       const reasons =
         open.length > 0 ? new Set(open.map(describeUndecided)) : ["an upload has not been matched to a student yet"]
@@ -93,39 +97,52 @@ export function describeUndecided({ standing, sighting }: Submission): string {
     "marked late": "Canvas says that the work was late, but not how late",
     "late in Moodle":
       "the work seems late in Moodle's worksheet, but its time and its status there do not both fit the course's deadline",
-    "after the deadline": "work has turned up since a collection after the deadline, and its time is not known",
+    "no time": "the work was first collected after its deadline, and it is not known when it was handed in",
+    "runs disagree": "two runs of the same work gave different scores",
   }
   return descriptions[standing.doubt]
 }
 
-function describeArrival(arrival: Arrival, timeZone: string): string {
-  switch (arrival.kind) {
-    case "exact":
-      return `Handed in at ${formatTime(arrival.time, timeZone)}${arrival.by === "instructor" ? ", by the instructor's record" : ""}.`
-    case "after":
-      return `Pushed after ${formatTime(arrival.time, timeZone)}, when the repository did not have it yet.`
-    case "unknown":
-      return "It is not known when this was handed in."
+function describeArrival({ by, earliest, latest }: Arrival, timeZone: string): string {
+  switch (by) {
+    case "platform":
+      return `Handed in at ${formatTime(latest, timeZone)}.`
+    case "instructor":
+      return `Handed in at ${formatTime(latest, timeZone)}, by the instructor's record.`
+    case "fetches":
+      return `Pushed after ${formatTime(earliest - 1, timeZone)}, when the repository did not have it yet.`
+    case "collection":
+      return `Handed in by ${formatTime(latest, timeZone)}, when it was collected.`
   }
 }
 
-/** Says when a submission came and what that costs. Empty if the project has no deadline. */
-export function describeTiming({ arrival, deadline, lateness, standing }: Submission, timeZone: string): string {
+/** Says why work counts as on time. */
+function describePunctuality({ arrival, timing }: Submission, timeZone: string): string {
+  if (timing.basis === "Canvas") return "Canvas has not marked it as late."
+  if (timing.basis === "--on-time") return "Handed in by the deadline, by the instructor's record."
+  if (timing.basis === "assumption") return "It is not known when this was handed in."
+  return describeArrival(arrival.by === "fetches" ? { ...arrival, by: "collection" } : arrival, timeZone)
+}
+
+/** Says when a submission came and what that costs. Empty if the project has no deadline, or if we do not know. */
+export function describeTiming(submission: Submission, timeZone: string): string {
+  const { arrival, timing, deadline, lateness, standing } = submission
   const extended = deadline.isExtended ? ", with the extension," : ""
   const formatInZone = (time: number): string => `${formatTime(time, timeZone)} (${timeZone})`
 
   if (standing.kind === "closed" && deadline.closes !== undefined) {
     return `${describeArrival(arrival, timeZone)} The project${extended} closed at ${formatInZone(deadline.closes)}.`
   }
-  if (deadline.due === undefined) return ""
+  if (deadline.due === undefined || timing.doubt) return ""
 
   const due = `The deadline${extended} was ${formatInZone(deadline.due)}`
   if (lateness.days === 0) {
-    const when = arrival.kind === "exact" ? `${describeArrival(arrival, timeZone)} ` : ""
-    return `${when}${due}, and this counts as on time.`
+    const isInGrace = timing.basis === "arrival" && arrival.latest > deadline.due
+    const grace = isInGrace ? `, with ${graceMinutes} minutes' grace` : ""
+    return `${describePunctuality(submission, timeZone)} ${due}${grace}, and this counts as on time.`
   }
 
-  const days = `${arrival.kind === "after" ? "at least " : ""}${count(lateness.days, "day")} late`
+  const days = `${arrival.by === "fetches" ? "at least " : ""}${count(lateness.days, "day")} late`
   const cost =
     lateness.penaltyPercent === 0 ? "There is no penalty." : `That costs ${lateness.penaltyPercent}% of the score.`
   return `${describeArrival(arrival, timeZone)} ${due}, so this is ${days}. ${cost}`

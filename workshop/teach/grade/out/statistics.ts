@@ -3,7 +3,7 @@ import { commonFailureOf, loadErrorIn } from "../run/test-records.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import { roundToHundredths } from "../score/points.ts"
 import type { ProjectScore } from "../score/project-score.ts"
-import { isUntimed, type GradedProject } from "../score/submissions.ts"
+import type { GradedProject } from "../score/submissions.ts"
 import type { Student } from "../../people/roster.ts"
 import { causesOf, isCrash } from "./causes.ts"
 import { stateOf, type State } from "./sentences.ts"
@@ -13,8 +13,6 @@ interface ProjectSummary {
   readonly project: GradedProject
   readonly studentsIn: (state: State) => number
   readonly late: number
-  /** How many scores have no penalty only because nothing says when the work came. */
-  readonly untimed: number
   /** The mean of the scores that are known, or `undefined` if there are none. */
   readonly mean: number | undefined
 }
@@ -38,7 +36,6 @@ export function summarize(gradebook: Gradebook, project: GradedProject): Project
     project,
     studentsIn: (state) => allStates.filter((each) => each === state).length,
     late: scores.filter(({ outcome, best }) => outcome.kind === "scored" && (best?.lateness.days ?? 0) > 0).length,
-    untimed: scores.filter(({ outcome, best }) => outcome.kind === "scored" && best && isUntimed(best)).length,
     mean: known.length === 0 ? undefined : roundToHundredths(sum / known.length),
   }
 }

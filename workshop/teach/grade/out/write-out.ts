@@ -15,7 +15,8 @@ import { formatFeedback } from "./feedback.ts"
 import { formatForCanvas, formatForMoodle, formatGrades, isForPlatform } from "./grades-csv.ts"
 import { formatHistoryPage, historyPath, historyStylesPath } from "./history-page.tsx"
 import { pageStyles } from "./page.tsx"
-import { formatReportPage, formatWallPage } from "./report.tsx"
+import { formatReportPage } from "./report.tsx"
+import { formatWallPage } from "./wall.tsx"
 
 export interface OutOptions {
   /** Why this run's submissions without a result have none. */

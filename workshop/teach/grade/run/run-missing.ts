@@ -5,8 +5,7 @@ import { inParallel } from "../../../lib/concurrency.ts"
 import { messageOf } from "../../../lib/text/style.ts"
 import { NotGraded } from "../../../test-runner/timeouts/watchdog.ts"
 import type { FactStore } from "../facts/fact-store.ts"
-import type { RunId } from "../facts/facts.ts"
-import type { Course } from "../settings/course-folder.ts"
+import type { Result, RunId } from "../facts/facts.ts"
 import type { Graders } from "./graders.ts"
 import { NeedsTrust } from "./submission-grader.ts"
 
@@ -29,11 +28,11 @@ export interface RunProblem {
 }
 
 interface RunOptions {
-  readonly course: Course
   readonly store: FactStore
   readonly runSuite: Graders["run"]
   /** How many submissions run at a time. */
   readonly jobs: number
+  readonly isolationOf: (run: RunId) => NonNullable<Result["isolation"]>
   /** Called after each run, whether or not it gave a result. */
   readonly onRun: () => void
 }
@@ -50,7 +49,7 @@ export async function runMissing(runs: readonly RunId[], options: RunOptions): P
   return problems
 }
 
-async function runOne(run: RunId, { course, store, runSuite }: RunOptions): Promise<RunProblem | undefined> {
+async function runOne(run: RunId, { store, runSuite, isolationOf }: RunOptions): Promise<RunProblem | undefined> {
   const files = store.filesOf(run.project, run.submission)
   if (!files) {
     const reason = "its archive in submissions/ is missing or damaged; restore it, or collect the same work again"
@@ -58,11 +57,11 @@ async function runOne(run: RunId, { course, store, runSuite }: RunOptions): Prom
   }
 
   try {
-    const isTrusted = course.settings.trusted.includes(run.submission)
-    const result = await runSuite(parseStage(String(run.project)), files, isTrusted)
+    const isolation = isolationOf(run)
+    const result = await runSuite(parseStage(String(run.project)), files, isolation === "trusted")
 
     // After Ctrl-C, a test may have failed only because its process was being stopped.
-    if (!isInterrupted()) store.addResult(run, result)
+    if (!isInterrupted()) store.addResult(run, { isolation, ...result })
     return undefined
   } catch (error) {
     const reason = error instanceof NotGraded ? error.message : `the grader failed: ${messageOf(error)}`

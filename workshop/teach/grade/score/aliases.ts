@@ -3,9 +3,10 @@
  * not give last week's work to this week's members. The members that an alias first had in a project are therefore kept
  * as a fact, and only an alias that names the project overrides them.
  */
-import { foldCase, isNamedByPlatform, type Person } from "../../people/person.ts"
+import { foldCase, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Membership } from "../facts/facts.ts"
+import { assumedStudent } from "../facts/format-1.ts"
 import type { SettingPath, Settings } from "../settings/settings.ts"
 
 interface Meaning {
@@ -16,7 +17,8 @@ interface Meaning {
 
 export class Aliases {
   readonly #roster: Roster
-  readonly #memberships: readonly Membership[]
+  /** The latest membership of each alias in each project. */
+  readonly #memberships: ReadonlyMap<string, Membership>
   readonly #used = new Set<string>()
   readonly #meanings = new Map<string, readonly Meaning[]>()
 
@@ -33,7 +35,7 @@ export class Aliases {
     named: (name: string, path: SettingPath) => readonly Student[],
   ) {
     this.#roster = roster
-    this.#memberships = memberships
+    this.#memberships = new Map(memberships.map((each) => [`${each.alias} ${each.project}`, each]))
 
     for (const [alias, parts] of Object.entries(aliases)) {
       const meanings = parts.map(({ projects, names }) => ({
@@ -44,9 +46,12 @@ export class Aliases {
     }
   }
 
-  /** @param project  `undefined` for an exam */
-  has(alias: string, project: number | undefined): boolean {
-    return this.#meaningOf(alias, project) !== undefined
+  /**
+   * What `course.yaml` says about an alias, whatever it said before.
+   * @param project  `undefined` for an exam
+   */
+  meaningOf(alias: string, project: number | undefined): Meaning | undefined {
+    return this.#meanings.get(alias)?.find(({ projects }) => projects?.some((n) => n === project) ?? true)
   }
 
   /**
@@ -55,38 +60,43 @@ export class Aliases {
    */
   teamNamedAfter(student: Student, authorsNames: readonly string[], project: number): string | undefined {
     return [...this.#meanings.keys()].find((alias) => {
-      if (!this.#meaningOf(alias, project)?.students.includes(student)) return false
+      const members = this.meaningOf(alias, project)?.students
+      if (!members?.includes(student)) return false
 
       const named = new Set([...this.#roster.named(alias), ...this.#roster.withLogin(alias)])
       return named.size === 0 ? authorsNames.includes(alias) : named.size === 1 && named.has(student)
     })
   }
 
-  /** The aliases that `studentsOf` has not been asked about. */
+  markAsUsed(alias: string): void {
+    this.#used.add(alias)
+  }
+
+  /** The aliases that fit none of the work. */
   get unused(): readonly string[] {
     return [...this.#meanings.keys()].filter((alias) => !this.#used.has(alias))
   }
 
-  /** @returns `undefined` if the instructor has to say who was in the team */
+  /** @returns `undefined` if the instructor has to say who was meant */
   studentsOf(alias: string, project: number | undefined): readonly Student[] | undefined {
-    this.#used.add(alias)
+    this.markAsUsed(alias)
 
-    const { projects, students = [] } = this.#meaningOf(alias, project) ?? {}
+    const { projects, students = [] } = this.meaningOf(alias, project) ?? {}
     if (project === undefined) return students
 
     const key = `${alias} ${project}`
-    const recorded = this.#memberships.findLast((each) => each.alias === alias && each.project === project)
-    const former = recorded?.members.flatMap((member) => this.#find(member)) ?? []
+    const members = this.#memberships.get(key)?.members ?? []
+    const former = members.flatMap((member) => this.#find(member) ?? [])
     const isSame = former.length === students.length && former.every((student) => students.includes(student))
     if (isSame) return students
 
-    // One student in place of another is no change in a team, but the correction of a mistake.
-    const isTeam = recorded !== undefined && Math.max(recorded.members.length, students.length) > 1
-    if (isTeam && projects === undefined) {
-      this.formerTeams.set(key, { alias, project, members: recorded.members })
+    // Somebody whom the roster no longer has may have left, or may be one of the new members under another name.
+    const mayBeRenamed = former.length < members.length && students.some((each) => !former.includes(each))
 
-      // Somebody whom the roster no longer has may have left, or may be one of the new members under another name.
-      const mayBeRenamed = former.length < recorded.members.length && students.some((each) => !former.includes(each))
+    // One student in place of another is no change in a team, but the correction of a mistake.
+    const isTeam = members.length > 0 && Math.max(members.length, students.length) > 1
+    if (projects === undefined && (isTeam || mayBeRenamed)) {
+      if (isTeam) this.formerTeams.set(key, { alias, project, members })
       return mayBeRenamed ? undefined : former
     }
 
@@ -94,16 +104,8 @@ export class Aliases {
     return students
   }
 
-  #find(member: Person): readonly Student[] {
-    const student = this.#roster.identify(member, false)
-    if (student) return [student]
-
-    // A roster that was made from the names of folders is often replaced by a proper one.
-    const candidates = isNamedByPlatform(member) ? [] : this.#roster.mentionedIn(member.student)
-    return candidates.length === 1 ? candidates : []
-  }
-
-  #meaningOf(alias: string, project: number | undefined): Meaning | undefined {
-    return this.#meanings.get(alias)?.find(({ projects }) => projects?.some((n) => n === project) ?? true)
+  /** A roster that was made from the names of folders is often replaced by a proper one. */
+  #find(member: Person): Student | undefined {
+    return this.#roster.identify(member, false) ?? assumedStudent(member, this.#roster)
   }
 }

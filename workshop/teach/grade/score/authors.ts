@@ -1,130 +1,192 @@
-/** Decides which student each author in the facts is, by the roster and by the settings `aliases` and `ignored`. */
+/**
+ * Decides whose each upload is. A line of the instructor's comes first, then the student to whom the upload was first
+ * given, and then the roster's evidence. Without any of these, it is nobody's until the instructor says.
+ */
+import { memoize } from "../../../lib/memoize.ts"
 import { formatSome } from "../../../lib/text/style.ts"
 import { foldCase, formatPerson, hasMoodleId, isNamedByPlatform, type Person } from "../../people/person.ts"
-import type { Roster, Student } from "../../people/roster.ts"
-import type { Facts } from "../facts/facts.ts"
+import { bearersOf } from "../../people/proposals.ts"
+import type { Match, Roster, Student } from "../../people/roster.ts"
+import type { Facts, Membership } from "../facts/facts.ts"
+import { assumedStudent, isFormat1 } from "../facts/format-1.ts"
 import type { SettingPath, Settings } from "../settings/settings.ts"
 import { Aliases } from "./aliases.ts"
+import { namesOf, uploadsIn, type Upload } from "./uploads.ts"
 
-/** The texts by which the settings can name an author, from the most exact to the least. */
-function namesOf(author: Person): readonly string[] {
-  const names = [formatPerson(author), author.email, author.id, author.student]
-  return names.filter((name) => name !== null).map(foldCase)
+export interface Attribution {
+  readonly upload: Upload
+  /** Usually one, several for a team, none if the author is ignored, and `undefined` until the instructor says. */
+  readonly students: readonly Student[] | undefined
+  readonly reason: Match["by"] | "alias" | "first given" | "assumed" | "ignored" | "no evidence" | "has left"
+  /** The student that the roster points to now, if the upload was first given to another. */
+  readonly rival?: Student | undefined
 }
 
-/** `Ben Marsh` may well be somebody who is missing from the roster, and not the student whose login is `ben`. */
-const fullName = /^\p{Lu}\p{Ll}+,?( \p{Lu}[\p{L}.'-]*)+$/u
+const ignored = { students: [], reason: "ignored" } as const
 
 export class Authors {
   readonly aliases: Aliases
+  readonly attributions: readonly Attribution[]
+  /** The uploads that have been given to a student for the first time. */
+  readonly unrecorded = new Map<string, Membership>()
 
   readonly #roster: Roster
   readonly #settings: Settings
   readonly #ignored: ReadonlySet<string>
+  readonly #uploads: readonly Upload[]
   /** The people in Moodle's earlier worksheets, by their ids there. Their addresses tell namesakes apart. */
   readonly #participants: ReadonlyMap<string | null, Person>
-  /** The students that each author stands for. An author that nobody could identify is not in here. */
-  readonly #students = new Map<Person, readonly Student[]>()
+  /** Whom each upload, or each alias, was first given to. */
+  readonly #firstGiven: ReadonlyMap<string, readonly Person[]>
+  readonly #byAuthor: ReadonlyMap<Person, Attribution>
   /** The students that an author's name has stood for. The settings can name a student by it. */
   readonly #byAuthorsName = new Map<string, Set<Student>>()
 
   /** @throws UsageError if an alias names nobody on the roster */
-  constructor(roster: Roster, settings: Settings, { collections, markings, memberships, worksheets }: Facts) {
+  constructor(roster: Roster, settings: Settings, facts: Facts) {
     this.#roster = roster
     this.#settings = settings
     this.#ignored = new Set(settings.ignored.map(foldCase))
 
-    const people = worksheets.flatMap(({ rows }) => rows.map(({ person }) => person))
+    const people = facts.worksheets.flatMap(({ rows }) => rows.map(({ person }) => person))
     this.#participants = new Map(people.filter(hasMoodleId).map((person) => [person.id, person]))
-    this.aliases = new Aliases(settings, roster, memberships, (name, path) => this.namedInSettings(name, path))
+    this.#firstGiven = new Map(facts.memberships.toReversed().map(({ alias, members }) => [alias, members]))
+    this.aliases = new Aliases(settings, roster, facts.memberships, (name, path) => this.namedInSettings(name, path))
 
-    for (const { entries, project } of collections) {
-      const authors = entries.flatMap((entry) => entry.authors)
-      this.#identifyAll(authors, project)
-    }
-    for (const { papers } of markings) this.#identifyAll(papers.map(({ author }) => author))
-  }
+    const bySource = uploadsIn(facts)
+    this.#uploads = bySource.flat()
+    this.attributions = bySource.flatMap((uploads) => {
+      const attributions = uploads.map((upload) => ({ upload, ...this.#attribute(upload) }))
+      this.#refuseMergedAccounts(attributions.filter(({ upload }) => hasMoodleId(upload.author)))
+      return attributions
+    })
+    this.#byAuthor = new Map(this.attributions.map((each) => [each.upload.author, each]))
 
-  /** @param authors  all authors of one collection, or of one exam */
-  #identifyAll(authors: readonly Person[], project?: number): void {
-    const variantsOf = new Map<string, Set<string>>()
-    for (const author of authors) {
-      const variants = variantsOf.get(author.student) ?? new Set()
-      variantsOf.set(author.student, variants.add(formatPerson(author)))
-    }
-
-    for (const author of authors) {
-      const hasNamesake = (variantsOf.get(author.student)?.size ?? 0) > 1
-      const students = this.#identify(author, hasNamesake, project)
-      if (students) this.#students.set(author, students)
-
-      for (const name of namesOf(author)) {
-        this.#byAuthorsName.set(name, new Set([...(this.#byAuthorsName.get(name) ?? []), ...(students ?? [])]))
+    for (const { upload, students = [] } of this.attributions) {
+      for (const name of namesOf(upload)) {
+        this.#byAuthorsName.set(name, new Set([...(this.#byAuthorsName.get(name) ?? []), ...students]))
       }
     }
+  }
 
-    this.#refuseMergedAccounts(authors.filter(hasMoodleId))
+  #attribute(upload: Upload): Omit<Attribution, "upload"> {
+    const { author, hasNamesake, collection } = upload
+    const names = namesOf(upload)
+    const match =
+      this.#roster.match(author, hasNamesake) ??
+      this.#roster.match(this.#participants.get(author.id) ?? author, hasNamesake)
+
+    const isIgnored = names.some((name) => this.#ignored.has(name))
+
+    const byAlias = this.#studentsByAlias(upload, match)
+    if (byAlias) return byAlias.students || !isIgnored ? byAlias : ignored
+
+    // An owner of whom we knew only the name can be told from a namesake by nothing.
+    const owners = this.#firstGiven.get(foldCase(upload.name))?.filter(isNamedByPlatform) ?? []
+    const present = owners.flatMap((owner) => this.#roster.identify(owner, false) ?? [])
+    const hasLeft = owners.length > 0 && present.length === 0
+
+    // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.
+    if (isIgnored && (hasLeft || (!match && present.length === 0))) return ignored
+    if (hasLeft) return { students: undefined, reason: "has left" }
+
+    const assumed = !match && collection && isFormat1(collection) ? assumedStudent(author, this.#roster) : undefined
+    const found = match?.student ?? assumed
+    const [student = found, ...partners] = present
+    if (!student) return { students: undefined, reason: "no evidence" }
+    this.#record(upload, [student])
+
+    // An exam paper is one student's.
+    const team = collection && this.aliases.teamNamedAfter(student, names, collection.project)
+    if (team !== undefined && !this.isShared(team)) return this.#studentsOfAlias(team, upload)
+
+    const students = [student, ...partners]
+    if (student !== found) return { students, reason: "first given", rival: match?.student }
+    return { students, reason: match?.by ?? "assumed" }
+  }
+
+  #studentsByAlias(upload: Upload, match: Match | undefined): Omit<Attribution, "upload"> | undefined {
+    const { author, collection } = upload
+    const project = collection?.project
+    const alias = namesOf(upload).find((name) => this.aliases.meaningOf(name, project))
+    if (alias === undefined) return undefined
+
+    // An alias for a mere name must not take the work of a namesake whom the roster knows by their id or address.
+    const isMereName = alias === foldCase(author.student)
+    if (isMereName && match && isNamedByPlatform(author)) return undefined
+
+    const { projects, students = [] } = this.aliases.meaningOf(alias, project) ?? {}
+    const isDecisive = !isMereName || !this.isShared(alias) || this.#bearersOf(alias).every((s) => students.includes(s))
+    if (isDecisive || !collection) return this.#studentsOfAlias(alias, upload)
+
+    // Next week, the other student may use this name. So the answer is for one upload, which must be clear.
+    this.aliases.markAsUsed(alias)
+    const isMeant = (other: Upload): boolean =>
+      foldCase(other.author.student) === alias && (projects?.some((n) => n === other.collection?.project) ?? true)
+    const isOnlyOne = this.#uploads.every((other) => !isMeant(other) || other.name === upload.name)
+
+    const isGiven = this.#firstGiven.get(foldCase(upload.name))?.some(isNamedByPlatform) === true
+    if (isGiven || !(isOnlyOne || isFormat1(collection))) return undefined
+
+    this.#record(upload, students)
+    return { students, reason: isOnlyOne ? "alias" : "assumed" }
+  }
+
+  #studentsOfAlias(alias: string, { name, collection }: Upload): Omit<Attribution, "upload"> {
+    // A line about one upload is not about a team whose members could change.
+    const isForUpload = alias === foldCase(name)
+    if (isForUpload) this.aliases.markAsUsed(alias)
+
+    const students = isForUpload
+      ? this.aliases.meaningOf(alias, collection?.project)?.students
+      : this.aliases.studentsOf(alias, collection?.project)
+    return { students, reason: students ? "alias" : "has left" }
+  }
+
+  #record({ author, name, collection, entry }: Upload, members: readonly Student[]): void {
+    const alias = foldCase(name)
+
+    // A roster that was made from the uploads knows no more than they do, and is often replaced by a proper one.
+    const isNews = members.some(
+      (each) => isNamedByPlatform(each) && (each.id !== author.id || each.email !== author.email),
+    )
+    const isNew = !this.#firstGiven.has(alias) && !this.unrecorded.has(alias)
+    if (collection && entry?.submission && isNews && isNew) {
+      this.unrecorded.set(alias, { alias, project: collection.project, members })
+    }
   }
 
   /** In one download, two of Moodle's participants are two people, so aliases that make them one have a mistake. */
-  #refuseMergedAccounts(participants: readonly Person[]): void {
-    const accountOf = new Map<Student, Person>()
+  #refuseMergedAccounts(participants: readonly Attribution[]): void {
+    const uploadOf = new Map<Student, Upload>()
 
-    for (const author of participants) {
+    for (const { upload, students = [] } of participants) {
       // Somebody who hands in for a team stands for its other members too, who may upload something as well.
-      const [student, ...teammates] = this.studentsOf(author) ?? []
+      const [student, ...teammates] = students
       if (!student || teammates.length > 0) continue
 
-      const other = accountOf.get(student) ?? author
-      accountOf.set(student, author)
-      if (other.id === author.id) continue
+      const other = uploadOf.get(student) ?? upload
+      uploadOf.set(student, upload)
+      if (other.author.id === upload.author.id) continue
 
-      const names = [...namesOf(author), ...namesOf(other)]
+      const names = [...namesOf(upload), ...namesOf(other)]
       const alias = Object.keys(this.#settings.aliases).findLast((key) => names.includes(foldCase(key))) ?? ""
-      const problem = `${formatPerson(other)} and ${formatPerson(author)} cannot both be ${formatPerson(student)}`
-      throw this.#settings.errorAt(["aliases", alias], problem)
+      const both = `${formatPerson(other.author)} and ${formatPerson(upload.author)}`
+      throw this.#settings.errorAt(["aliases", alias], `${both} cannot both be ${formatPerson(student)}`)
     }
   }
 
-  #identify(author: Person, hasNamesake: boolean, project: number | undefined): readonly Student[] | undefined {
-    const names = namesOf(author)
-    const alias = names.find((name) => this.aliases.has(name, project))
-    const known =
-      this.#roster.identify(author, hasNamesake) ??
-      this.#roster.identify(this.#participants.get(author.id) ?? author, hasNamesake)
+  readonly #bearersOf = memoize((name: string) => bearersOf(name, this.#roster))
 
-    // An alias for a mere name must not take the work of a namesake whom the roster knows by their id or address.
-    const isOnlyForName = alias === foldCase(author.student) && alias !== foldCase(formatPerson(author))
-    if (alias !== undefined && !(isOnlyForName && known)) return this.aliases.studentsOf(alias, project)
-
-    // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.
-    if (!known && names.some((name) => this.#ignored.has(name))) return []
-
-    // An exam paper is one student's, and has the name that the roster had.
-    if (project === undefined) return known && [known]
-
-    const [student, ...others] = known ? [known] : this.candidatesFor(author)
-    if (!student || others.length > 0) return undefined
-
-    const team = this.aliases.teamNamedAfter(student, names, project)
-    return team === undefined ? [student] : this.aliases.studentsOf(team, project)
+  /** Whether several students might hand in under this name, as two who are both called Wei might under `wei`. */
+  isShared(name: string): boolean {
+    const isEvidence = this.#roster.identify({ student: name, id: null, email: null }, false) !== undefined
+    return !isEvidence && this.#bearersOf(name).length > 1
   }
 
-  /** The students that the name of a folder, a file or a branch points to. */
-  candidatesFor(author: Person): readonly Student[] {
-    if (isNamedByPlatform(author)) return []
-
-    const name = author.student
-    const named = this.#roster.named(name)
-    return named.length > 0 || fullName.test(name) ? named : this.#roster.mentionedIn(name)
-  }
-
-  /**
-   * The students that an author in the facts stands for: usually one, several for a team, and none if they are ignored.
-   * @returns `undefined` if the instructor has yet to say who it is
-   */
+  /** The students that an author in the facts stands for: see `Attribution`. */
   studentsOf(author: Person): readonly Student[] | undefined {
-    return this.#students.get(author)
+    return this.#byAuthor.get(author)?.students
   }
 
   /** The students that an instructor may mean by an id, an email address, a name or an alias. */

@@ -3,7 +3,7 @@
  * an error, because whoever wrote it believes that it has one.
  */
 import { memoize } from "../../../lib/memoize.ts"
-import { isRepeatedBy } from "../facts/older-facts.ts"
+import { isRepeatedBy } from "../facts/format-1.ts"
 import { canvasTitleOf, isExcusedInCanvas } from "../../people/canvas.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Collection, Entry, Facts } from "../facts/facts.ts"
@@ -44,6 +44,7 @@ export class Decisions {
 
     for (const [i, each] of this.#times.entries()) this.#refuseImpossibleTime(each, ["times", i, "time"])
     for (const [i, id] of settings.trusted.entries()) this.#requireSubmission(id, ["trusted", i])
+    for (const [i, id] of settings.confirmed.entries()) this.#requireCollection(id, ["confirmed", i])
     this.#refuseRepeats("scores", this.#scores, ({ project, exam }) => [project, exam])
     this.#refuseRepeats("times", this.#times, ({ collection, submission }) => [collection, submission])
   }
@@ -144,8 +145,8 @@ export class Decisions {
     const { collection, submission, student } = setting
 
     if (submission === undefined || student === undefined) {
-      if (this.#facts.collections.some(({ id }) => id === collection)) return { ...setting, students: [] }
-      throw errorAt([...path, "collection"], `there is no collection ${collection ?? ""}; report.html lists them all`)
+      this.#requireCollection(collection ?? "", [...path, "collection"])
+      return { ...setting, students: [] }
     }
 
     const authors = this.#requireSubmission(submission, [...path, "submission"])
@@ -167,6 +168,11 @@ export class Decisions {
     if (first && setting.time > first.time) {
       throw errorAt(path, `expected a time before ${formatTime(first.time, timeZone)}, when this work was collected`)
     }
+  }
+
+  #requireCollection(id: string, path: SettingPath): void {
+    if (this.#facts.collections.some((collection) => collection.id === id)) return
+    throw this.#settings.errorAt(path, `there is no collection ${id}; report.html lists them all`)
   }
 
   /** @returns the students who have handed in the submission */

@@ -2,15 +2,21 @@
  * Finds the submissions that may or may not deserve their score. A guess either way could be wrong without anybody
  * noticing, so such a score is pending until the instructor gives the submission a time, or voids it.
  */
-import { doubtfulPlaces, type Collection, type Doubt } from "../facts/facts.ts"
-import type { Arrival, Deadline, Sighting } from "./lateness.ts"
+import { doubtfulPlaces, type Collection, type Doubt, type Sighting } from "../facts/facts.ts"
+import { isAssumedOnTime, isFormat1 } from "../facts/format-1.ts"
+import { isProvedAfter, isProvedBy, type Arrival } from "./arrival.ts"
+import type { Deadline } from "./lateness.ts"
 
-export type ReasonToDecide = Doubt | "after the deadline" | "voided before"
+export type ReasonToDecide = Doubt | "no time" | "voided before" | "runs disagree"
+
+/** Why we know on which side of each deadline a submission came, or else what is missing. */
+export type Timing =
+  | { readonly basis: "arrival" | "Canvas" | "--on-time" | "assumption"; readonly doubt?: undefined }
+  | { readonly basis?: undefined; readonly doubt: "marked late" | "late in Moodle" | "no time" }
 
 interface Evidence {
-  readonly id: string
-  /** The first collection that had the submission. */
-  readonly sighting: Sighting
+  /** The collections that have the submission and are not void, oldest first. */
+  readonly sightings: readonly [Sighting, ...Sighting[]]
   readonly arrival: Arrival
   readonly deadline: Deadline
 }
@@ -19,54 +25,47 @@ interface Evidence {
  * @param studentsSightings  all that was found for the student in `collections`
  * @param collections  the project's collections that are not void
  */
-export function doubtAbout(
-  evidence: Evidence,
+export function timingOf(
+  { sightings, arrival, deadline }: Evidence,
   studentsSightings: readonly Sighting[],
   collections: readonly Collection[],
-): ReasonToDecide | undefined {
-  const { id, sighting, arrival, deadline } = evidence
-  if (arrival.kind === "exact" && arrival.by === "instructor") return undefined
+): Timing {
+  const dates = [deadline.due, deadline.closes].filter((date) => date !== undefined)
+  const [due = Infinity] = dates
+  const [first] = sightings
 
-  const { doubt } = sighting.entry
-  if (isFromDoubtfulPlace(id, studentsSightings)) return doubt
-  if (arrival.kind === "exact") return undefined
+  // A platform knows nothing of our extensions, so its mark means nothing for work that we had in time.
+  const { doubt } = first.entry
+  const isMarked = (doubt === "marked late" || doubt === "late in Moodle") && arrival.earliest < arrival.latest
+  if (isMarked && !isProvedBy(arrival, due)) return { doubt }
 
-  // A platform knows nothing of our extensions, and what we had before the student's own deadline cannot be late.
-  const mayBeLate = sighting.collection.time > (deadline.due ?? deadline.closes ?? Infinity)
-  if (mayBeLate && (doubt === "marked late" || doubt === "late in Moodle")) return doubt
+  if (dates.every((date) => isProvedBy(arrival, date) || isProvedAfter(arrival, date))) return { basis: "arrival" }
+  if (sightings.some(({ collection }) => collection.isDeclaredOnTime)) return { basis: "--on-time" }
+  if (sightings.some((each) => isOnTimeInCanvas(each, due, collections))) return { basis: "Canvas" }
 
-  const isSuspect = arrival.kind === "unknown" && turnedUpLater(evidence, studentsSightings, collections)
-  return isSuspect ? "after the deadline" : undefined
-}
-
-/** Work from a doubtful place is cleared as soon as it is also found in a proper one. */
-function isFromDoubtfulPlace(id: string, studentsSightings: readonly Sighting[]): boolean {
-  const own = studentsSightings.filter(({ entry }) => entry.submission === id)
-  return own.every(({ entry }) => doubtfulPlaces.some((place) => place === entry.doubt))
+  const isAssumed =
+    isFormat1(first.collection) &&
+    (arrival.by === "fetches" || isAssumedOnTime(first.collection.time, deadline, studentsSightings, collections))
+  return isAssumed ? { basis: "assumption" } : { doubt: "no time" }
 }
 
 /**
- * Whether a submission has turned up although the project had already been collected after its deadline. It may be late
- * work or a copy of the released solution, or the earlier download may have been made too soon.
+ * Canvas's word is about the deadline of whichever assignment was downloaded. If the same students were collected from
+ * it after our deadline, punctual work was there too, so what is new and not marked may be from the next assignment.
  */
-function turnedUpLater(
-  { sighting, deadline }: Evidence,
-  studentsSightings: readonly Sighting[],
-  collections: readonly Collection[],
-): boolean {
-  const { closes = Infinity, due = closes } = deadline
-  const firstSeen = sighting.collection.time
+function isOnTimeInCanvas({ collection, entry }: Sighting, due: number, collections: readonly Collection[]): boolean {
+  if (!entry.isNotMarkedLate) return false
 
-  // While the project is open, a collection without the student says nothing: it may be that of another section.
-  const relevant = firstSeen > closes ? collections : studentsSightings.map(({ collection }) => collection)
-
-  // Nor does one that could not fetch the student's repository.
-  const failed = studentsSightings.filter(isFailedFetch).map(({ collection }) => collection)
-  return relevant.some(
-    (collection) => due < collection.time && collection.time < firstSeen && !failed.includes(collection),
-  )
+  const earlier = collections.filter(({ time }) => due < time && time < collection.time)
+  const earlierIds = new Set(earlier.flatMap(idsIn))
+  return earlierIds.size === 0 || !idsIn(collection).some((id) => earlierIds.has(id))
 }
 
-export function isFailedFetch({ entry, collection }: Sighting): boolean {
-  return entry.repository !== null && !collection.fetched.includes(entry.repository)
+const idsIn = ({ entries }: Collection): readonly string[] =>
+  entries.flatMap(({ authors }) => authors.flatMap(({ id }) => id ?? []))
+
+/** Work from a doubtful place is cleared as soon as it is also found in a proper one. */
+export function doubtAboutPlace(sightings: readonly Sighting[]): Doubt | undefined {
+  const doubts = sightings.map(({ entry }) => doubtfulPlaces.find((place) => place === entry.doubt))
+  return doubts.includes(undefined) ? undefined : doubts[0]
 }

@@ -4,7 +4,6 @@
  * of the replicated state machine, applied to grades: see ADR 19.
  */
 import { stages } from "../../../course/stages.ts"
-import { formatPerson, personOf, type Person } from "../../people/person.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Collection, ExamMarking, Facts, MarkedPaper, Membership, RunId } from "../facts/facts.ts"
 import type { Course } from "../settings/course-folder.ts"
@@ -15,8 +14,10 @@ import { Decisions } from "./decisions.ts"
 import { rowsIn, withMoodleTimes, worksheetFor } from "./moodle-worksheets.ts"
 import { sumOf, type Outcome, type OutOf } from "./outcome.ts"
 import { roundToHundredths } from "./points.ts"
-import { isNotStarted, scoreProject, type ProjectScore } from "./project-score.ts"
+import { scoreProject, type ProjectScore } from "./project-score.ts"
 import type { GradedProject, OwnSighting } from "./submissions.ts"
+import { isNotStarted, isUnbegun } from "./unbegun.ts"
+import { unclaimedIn, type Unclaimed } from "./unclaimed.ts"
 
 interface GradedExam {
   readonly name: string
@@ -53,8 +54,8 @@ export interface Gradebook {
   readonly rows: readonly Row[]
   /** Every collection, oldest first, with the reason if it is void. */
   readonly collections: readonly (Collection & { readonly voidReason: string | undefined })[]
-  /** The authors who are not on the roster, and whose work is therefore not scored. */
-  readonly unknownAuthors: readonly Person[]
+  /** The uploads that are nobody's yet, and are therefore not scored. */
+  readonly unclaimed: readonly Unclaimed[]
   readonly pathOfUpload: Facts["pathOfUpload"]
   readonly openSubmission: Facts["openSubmission"]
 }
@@ -68,13 +69,13 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
   const authors = new Authors(roster, settings, facts)
   const decisions = new Decisions(settings, roster, authors, facts)
 
-  const projects = gradedProjects(settings, roster, facts, decisions)
+  const projects = gradedProjects(course, roster, facts, decisions)
   const exams = gradedExams(facts)
-  const isUnknown = (author: Person): boolean => authors.studentsOf(author) === undefined
+  const unclaimed = unclaimedIn(authors, roster, projects)
 
   const columns = projects.map((project) => {
-    const unknown = authorsIn(project).filter(isUnknown)
-    const candidates = new Set(unknown.flatMap((author) => authors.candidatesFor(author)))
+    const unknown = unclaimed.filter(({ upload }) => upload.collection?.project === project.stage.n)
+    const candidates = new Set(unknown.flatMap((each) => each.candidates))
     const byStudent = sightingsByStudent(project, facts, authors)
 
     return (student: Student): ProjectScore => {
@@ -93,9 +94,6 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
     return { student, projects: scores, exams: examScores, total: totalOf(scores), comments }
   })
 
-  const examAuthors = facts.markings.flatMap(({ papers }) => papers.map(({ author }) => author))
-  const unknown = [...projects.flatMap(authorsIn), ...examAuthors].filter(isUnknown)
-
   return {
     settings,
     roster,
@@ -105,19 +103,15 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
     totalPoints: roundToHundredths(projects.reduce((sum, { points }) => sum + points, 0)),
     rows,
     collections: facts.collections.map((each) => ({ ...each, voidReason: decisions.whyCollectionIsVoid(each) })),
-    unknownAuthors: [...new Map(unknown.map((author) => [formatPerson(author), author])).values()],
+    unclaimed,
     pathOfUpload: facts.pathOfUpload,
     openSubmission: facts.openSubmission,
   }
 }
 
 /** A project counts once it has been collected, so nobody has to say which week it is. */
-function gradedProjects(
-  settings: Settings,
-  roster: Roster,
-  facts: Facts,
-  decisions: Decisions,
-): readonly GradedProject[] {
+function gradedProjects(course: Course, roster: Roster, facts: Facts, decisions: Decisions): readonly GradedProject[] {
+  const { settings } = course
   const valid = facts.collections.filter((collection) => decisions.whyCollectionIsVoid(collection) === undefined)
 
   return stages.flatMap((stage) => {
@@ -130,14 +124,10 @@ function gradedProjects(
     const inMoodle = new Map(rows.map((row) => [roster.identify(row.person, false), row]))
 
     const points = own.points ?? defaultPoints(stage)
-    return [{ stage, points, settings: own, collections, worksheetRowOf: (student: Student) => inMoodle.get(student) }]
+    const unbegun = collections.filter((collection) => isUnbegun(collection, stage, course, facts))
+    const worksheetRowOf = (student: Student) => inMoodle.get(student)
+    return [{ stage, points, settings: own, collections, unbegun, worksheetRowOf }]
   })
-}
-
-/** The authors who have handed in something for a project. */
-function authorsIn({ collections }: GradedProject): readonly Person[] {
-  const entries = collections.flatMap((collection) => collection.entries)
-  return entries.filter(({ submission }) => submission !== null).flatMap(({ authors }) => authors)
 }
 
 function sightingsByStudent(
@@ -207,7 +197,7 @@ export function newMemberships({ authors, rows }: Gradebook): readonly Membershi
   }
 
   const begun = [...authors.aliases.unrecorded.values()].filter(isBegun)
-  return begun.map((membership) => ({ ...membership, members: membership.members.map(personOf) }))
+  return [...begun, ...authors.unrecorded.values()]
 }
 
 /** The runs that the gradebook still needs. Students who have handed in the same files share one. */

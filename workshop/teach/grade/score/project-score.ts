@@ -5,9 +5,9 @@
 import { isComplete } from "../../../course/required.ts"
 import type { Student } from "../../people/roster.ts"
 import { formatAuthors } from "../collect/source.ts"
-import type { Collection } from "../facts/facts.ts"
+import { isFailedFetch, type Collection } from "../facts/facts.ts"
+import { isFormat1 } from "../facts/format-1.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
-import { isFailedFetch } from "./doubt.ts"
 import type { Deadline } from "./lateness.ts"
 import type { Outcome } from "./outcome.ts"
 import { scoreFor } from "./points.ts"
@@ -20,6 +20,7 @@ import {
   type Submission,
   type Verdict,
 } from "./submissions.ts"
+import { isNotStarted } from "./unbegun.ts"
 
 export interface ProjectScore {
   readonly project: GradedProject
@@ -63,6 +64,9 @@ export function scoreProject(context: ScoringContext, unclaimed: "names them" | 
     const mayOwnUnclaimed = unclaimed === "names them" || (unclaimed === "anybody's" && isAbsent)
     if (open.length > 0 || mayOwnUnclaimed) return { kind: "pending", waitsFor: "decision" }
 
+    const isLastUnbegun = project.unbegun.some((collection) => collection === project.collections.at(-1))
+    if (isAbsent && isLastUnbegun) return { kind: "pending", waitsFor: "confirmation" }
+
     const isInMoodle = project.worksheetRowOf(student)?.hasSubmission === true
     if (isInMoodle && submissions.length === 0) return { kind: "pending", waitsFor: "download" }
 
@@ -92,19 +96,14 @@ function authorsWithUnknownExtension({ project, decisions, student, sightings }:
  * Whether a collection since a time would have found the student's work. That is what matters, and not what time it is
  * now. A folder with a few late or repaired uploads says nothing about the students who are not in it.
  */
-function hasLookedSince({ project: { collections }, sightings }: ScoringContext, time: number): boolean {
-  const later = collections.filter((collection) => collection.time >= time)
+function hasLookedSince({ project: { collections, unbegun }, sightings }: ScoringContext, time: number): boolean {
+  const later = collections.filter((collection) => collection.time >= time && !unbegun.includes(collection))
   if (later.length === 0) return false
   if (sightings.some(({ collection }) => later.includes(collection))) return true
 
   const sizeOf = ({ entries }: Collection): number => new Set(entries.map(formatAuthors)).size
   const largestSize = Math.max(...collections.map(sizeOf))
   return later.some((collection) => sizeOf(collection) > largestSize / 2)
-}
-
-/** Whether nothing was earned, and no test has failed in code that the student wrote. */
-export function isNotStarted({ share, tests }: Verdict): boolean {
-  return share === 0 && tests.every(({ passed, unwritten }) => passed || unwritten)
 }
 
 /** A bonus can make up for the points of a required test, but not for its failure. */
@@ -125,7 +124,12 @@ function couldBeBetter(
     case "in doubt":
       return standing.verdict.score > bestScore
     case "unreadable": {
-      const fullScore = scoreFor(1, context.project.points, lateness.penaltyPercent)
+      // What we cannot read may have the optional work too.
+      const hasBonusLeft = best?.verdict.tests.some(({ isOptional, passed }) => isOptional && !passed) === true
+      const mayEarnBonus = hasBonusLeft && !isFormat1(submission.sighting.collection)
+      const fullShare = 1 + (mayEarnBonus ? context.course.settings.bonusPercent / 100 : 0)
+
+      const fullScore = scoreFor(fullShare, context.project.points, lateness.penaltyPercent)
       const isMatched = best !== undefined && isDone(best.verdict) && bestScore >= fullScore
       return !isMatched && !all.some((other) => repairs(context, other, submission) || asksAgain(other, submission))
     }
@@ -136,7 +140,7 @@ function couldBeBetter(
   }
 }
 
-/** A failed fetch, and an upload of which release 6.0.0 kept no copy, give way to a later question about the same. */
+/** A failed fetch, and an upload of which format 1 has no copy, give way to a later question about the same. */
 function asksAgain({ sighting: later }: Submission, { sighting }: Submission): boolean {
   if (later.entry.unreadable === undefined || later.collection.time <= sighting.collection.time) return false
   if (isFailedFetch(sighting)) return isFailedFetch(later)

@@ -1,22 +1,15 @@
 /** Works out, for each thing that a student has handed in for a project, when it came and what it would earn. */
 import type { Stage } from "../../../course/stages.ts"
 import type { Student } from "../../people/roster.ts"
-import type { Collection, Facts, Result, RunId } from "../facts/facts.ts"
+import type { Collection, Facts, Result, RunId, Sighting } from "../facts/facts.ts"
+import { isFormat1 } from "../facts/format-1.ts"
 import { runIdFor } from "../run/run-id.ts"
 import type { Course } from "../settings/course-folder.ts"
 import type { ProjectSettings, Settings } from "../settings/settings.ts"
+import { arrivalOf, isProvedAfter, type Arrival } from "./arrival.ts"
 import type { Decisions } from "./decisions.ts"
-import { doubtAbout, type ReasonToDecide } from "./doubt.ts"
-import {
-  arrivalOf,
-  cameAfterClosing,
-  deadlineWith,
-  latenessOf,
-  type Arrival,
-  type Deadline,
-  type Lateness,
-  type Sighting,
-} from "./lateness.ts"
+import { doubtAboutPlace, timingOf, type ReasonToDecide, type Timing } from "./doubt.ts"
+import { deadlineWith, latenessOf, type Deadline, type Lateness } from "./lateness.ts"
 import type { WorksheetRow } from "./moodle-worksheets.ts"
 import { pointsFor, type Points } from "../run/share.ts"
 import { scoreFor } from "./points.ts"
@@ -29,6 +22,8 @@ export interface GradedProject {
   readonly settings: ProjectSettings
   /** Its collections that are not void, oldest first. */
   readonly collections: readonly Collection[]
+  /** Those of them in which nobody has begun the project. They may be of another week, and so show nothing. */
+  readonly unbegun: readonly Collection[]
   /** What the worksheet of its assignment in Moodle says about a student, if we have that worksheet. */
   readonly worksheetRowOf: (student: Student) => WorksheetRow | undefined
 }
@@ -40,7 +35,7 @@ export interface OwnSighting extends Sighting {
 
 /** What a submission has earned by its tests. Those that the instructor has dropped are left out. */
 export interface Verdict extends Points, Result {
-  /** Whether two runs gave different verdicts. The better one is used. */
+  /** Whether two runs gave different verdicts. This is the better one. */
   readonly isInconsistent: boolean
   /** The score, after the late penalty. */
   readonly score: number
@@ -67,7 +62,10 @@ export interface Submission {
   readonly sighting: OwnSighting
   /** All collections that have it and are not void. */
   readonly foundIn: readonly Collection[]
+  /** The files that came with it, apart from those that are still the same as ours. */
+  readonly files: readonly string[]
   readonly arrival: Arrival
+  readonly timing: Timing
   readonly deadline: Deadline
   readonly lateness: Lateness
   /** Whether it cannot count without a decision, whatever its standing is. */
@@ -76,11 +74,6 @@ export interface Submission {
 }
 
 export type GradedSubmission = Submission & { readonly verdict: Verdict }
-
-/** Whether a submission was first seen after its deadline, in a source that says nothing about lateness. */
-export function isUntimed({ arrival, deadline, sighting: { collection, entry } }: Submission): boolean {
-  return arrival.kind === "unknown" && entry.repository === null && collection.time > (deadline.due ?? Infinity)
-}
 
 export interface ScoringContext {
   readonly course: Course
@@ -123,29 +116,37 @@ function judgeSubmission(
 
   // A submission that only void collections have is still listed.
   const sightings = [first, ...later].filter(isValid)
-  const [sighting = first] = sightings
+  const [sighting = first, ...others] = sightings
   const foundIn = sightings.map(({ collection }) => collection)
 
   // A partner is often added after the first upload, and their extension counts all the same.
   const authors = [sighting, ...sightings].flatMap(({ students }) => students)
 
   const run = runIdFor(course, project.stage, id)
-  const earned = bestRunOf(context, facts.resultsOf(run))
+  const runs = scoreRuns(context, facts.resultsOf(run))
+  const earned = bestOf(runs)
 
   // What a look has proved about a time stays true, even if the work that it found is void.
   const time = decisions.timeOf(authors, id, foundIn) ?? timeOfSameCode(context, id, earned, earlier)
-  const arrival: Arrival =
-    time === undefined ? arrivalOf([first, ...later], facts.collections) : { kind: "exact", time, by: "instructor" }
+  const arrival = arrivalOf([first, ...later], facts.collections, time)
 
   const deadline = deadlineFor(context, authors)
   const lateness = latenessOf(arrival, deadline, course.settings)
-  const submission = { id, sighting, foundIn, arrival, deadline, lateness }
-  const doubt = doubtAbout(submission, context.sightings.filter(isValid), project.collections)
+  const evidence = { sightings: [sighting, ...others], arrival, deadline } as const
+  const timing = timingOf(evidence, context.sightings.filter(isValid), project.collections)
+
+  // The time of a whole collection does not say that each thing in it is meant to count.
+  const isApproved = (isFormat1(sighting.collection) ? time : decisions.ownTimeOf(authors, id)) !== undefined
+  const placeDoubt = isApproved ? undefined : doubtAboutPlace(evidence.sightings)
+
+  // Work that earns nothing gets 0 whenever it came, and its student needs the feedback.
+  const timeDoubt = earned?.share === 0 ? undefined : timing.doubt
+  const doubt = placeDoubt ?? timeDoubt ?? (disagree(runs) ? "runs disagree" : undefined)
 
   function standing(): Standing {
     const reason = decisions.whyCollectionIsVoid(sighting.collection)
     if (reason !== undefined) return { kind: "void", reason }
-    if (cameAfterClosing(arrival, deadline)) return { kind: "closed" }
+    if (isProvedAfter(arrival, deadline.closes ?? Infinity)) return { kind: "closed" }
     if (sighting.entry.unreadable !== undefined) return { kind: "unreadable", reason: sighting.entry.unreadable }
     if (!earned) return { kind: "not run", run }
 
@@ -153,7 +154,9 @@ function judgeSubmission(
     return doubt ? { kind: "in doubt", verdict, doubt } : { kind: "graded", verdict }
   }
 
-  return { ...submission, isDoubtful: doubt !== undefined, standing: standing() }
+  const files = [...new Set(evidence.sightings.flatMap(({ entry }) => entry.files ?? []))]
+  const isDoubtful = (placeDoubt ?? timing.doubt) !== undefined
+  return { id, sighting, foundIn, files, arrival, timing, deadline, lateness, isDoubtful, standing: standing() }
 }
 
 /**
@@ -175,7 +178,7 @@ function standingAfterVoids(
   if (applying) return { kind: "void", reason: applying.reason }
 
   const hasReturned = voids.some(({ voided }) => all.indexOf(voided) < all.indexOf(submission))
-  const isApproved = arrival.kind === "exact" && arrival.by === "instructor"
+  const isApproved = arrival.by === "instructor"
   if (standing.kind !== "graded" || !hasReturned || isApproved) return standing
   return { kind: "in doubt", verdict: standing.verdict, doubt: "voided before" }
 }
@@ -188,32 +191,32 @@ function timeOfSameCode(
   earlier: readonly Submission[],
 ): number | undefined {
   for (const { id: other, arrival, standing } of earlier) {
-    if (arrival.kind !== "exact" || arrival.by !== "instructor") continue
+    if (arrival.by !== "instructor") continue
 
     const isNoBetter = standing.kind === "graded" && earned !== undefined && earned.share <= standing.verdict.share
-    if ((isNoBetter || standing.kind === "closed") && haveSameCode(facts, project.stage, other, id)) return arrival.time
+    if ((isNoBetter || standing.kind === "closed") && haveSameCode(facts, project.stage, other, id)) {
+      return arrival.latest
+    }
   }
 
   return undefined
 }
 
-/** Scores a submission by its results. If two runs disagree, the student gets the benefit of the doubt. */
-function bestRunOf(
-  { course, project }: ScoringContext,
-  results: readonly Result[],
-): Omit<Verdict, "score"> | undefined {
-  const scored = results.map((result) => {
+type ScoredRun = Points & Result
+
+function scoreRuns({ course, project }: ScoringContext, results: readonly Result[]): readonly ScoredRun[] {
+  return results.map((result) => {
     const tests = result.tests.filter(({ id }) => !project.settings.dropped.includes(id))
     return { ...result, tests, ...pointsFor(tests, course.settings) }
   })
+}
 
-  const [best, ...others] = scored.toSorted((a, b) => b.share - a.share)
-  if (!best) return undefined
+/** Results of format 1, which have no `isolation`, keep the benefit of the doubt. */
+function disagree(runs: readonly ScoredRun[]): boolean {
+  return runs.some(({ isolation }) => isolation !== undefined) && new Set(runs.map(({ share }) => share)).size > 1
+}
 
-  const failedIn = ({ tests }: Result): string =>
-    tests
-      .filter(({ passed }) => !passed)
-      .map(({ id }) => id)
-      .join()
-  return { ...best, isInconsistent: others.some((other) => failedIn(other) !== failedIn(best)) }
+function bestOf(runs: readonly ScoredRun[]): Omit<Verdict, "score"> | undefined {
+  const [best, ...others] = runs.toSorted((a, b) => b.share - a.share)
+  return best && { ...best, isInconsistent: others.some(({ share }) => share !== best.share) }
 }

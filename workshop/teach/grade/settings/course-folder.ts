@@ -1,11 +1,8 @@
 /** Creates and opens a course folder, which holds everything about one course's scores: see ADR 19. */
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs"
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path"
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
+import { join } from "node:path"
 import { writeAtomically } from "#host/files"
-import { formatProjects, kitFile, stages, type Stage } from "../../../course/stages.ts"
-import { realPlaceOf } from "../../../lib/files.ts"
-import { tryGit } from "../../../lib/git.ts"
-import { memoize } from "../../../lib/memoize.ts"
+import { formatProjects, stages, type Stage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { formatSome } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
@@ -14,10 +11,18 @@ import { readClassList } from "../../people/class-list.ts"
 import { isSamePerson, type Person } from "../../people/person.ts"
 import { formatRoster, Roster } from "../../people/roster.ts"
 import { readComments, type CommentFile } from "./comments.ts"
+import { formatOfCourse, migrateCourse } from "./folder-format.ts"
 import { courseFiles } from "./layout.ts"
+import { hideFromGit, requirePrivatePlace } from "./private-place.ts"
 import { nothingPrivate, openPrivate, type PrivateTests } from "./private.ts"
 import { defaultPoints, parseSettings, type Settings } from "./settings.ts"
-import { digestInClone, formatSuitesSetting, parseSuitesSetting, type SuitesVersion } from "./suites-version.ts"
+import {
+  commitOfClone,
+  digestInClone,
+  formatSuitesSetting,
+  parseSuitesSetting,
+  type SuitesVersion,
+} from "./suites-version.ts"
 import { machineTimeZone } from "./times.ts"
 
 /** What the instructor has decided. The facts that these decisions apply to are in `facts/`. */
@@ -67,16 +72,20 @@ export function describeOtherSuites(course: Course, projects: readonly Stage[]):
     stages.filter((stage) => stage.n in settings.projects && hasOtherSuite(course, stage)),
   )
 
-  const commit = parseSuitesSetting(settings.suites)?.commit
-  const goBack =
-    commit === undefined ? "use the clone that it was started with" : `run "git checkout ${commit}" and "npm ci"`
+  const goBack = describeWayBack(parseSuitesSetting(settings.suites)?.commit)
   const goForward = `write "suites: ${formatSuitesSetting()}" in ${courseFiles.settings}`
   return `For ${differing}, this clone has another version of the suites than the course, so it runs nothing there. To keep the course's version, ${goBack}. To grade ${differing} again with this clone's, ${goForward}.`
 }
 
+function describeWayBack(commit: string | undefined): string {
+  if (commit === undefined) return "use the clone that it was started with"
+  if (commit === commitOfClone()) return 'undo the changes to this clone that "git status" shows'
+  return `run "git checkout ${commit}" and "npm ci"`
+}
+
 /**
  * Whether a folder already has a course. If not, one can be created in it.
- * @throws UsageError if the folder is in use for something else, or could reach students
+ * @throws UsageError if the folder is in use for something else, could reach students, or has a newer format
  */
 export function isCourse(folder: string): boolean {
   requirePrivatePlace(folder)
@@ -84,52 +93,26 @@ export function isCourse(folder: string): boolean {
   if (!statSync(folder).isDirectory()) throw new UsageError(`--course ${folder}: not a folder`)
 
   const names = readdirSync(folder).filter((name) => !name.startsWith(".") && !name.endsWith(".tmp"))
-  if (names.includes(courseFiles.settings)) return true
+  if (names.includes(courseFiles.settings)) {
+    formatOfCourse(folder)
+    hideFromGit(folder)
+    return true
+  }
 
   if (existsSync(join(folder, courseFiles.collections))) {
     throw new UsageError(`${settingsPath(folder)} is missing. Restore it, since no score can be computed without it`)
   }
 
-  const { roster, comments, tests, bugs, questions } = courseFiles
-  const others = names.filter((name) => ![roster, comments, tests, bugs, questions, "README.md"].includes(name))
-  if (others.length === 0) return false
-
-  throw new UsageError(
-    `--course ${folder}: this folder contains ${formatSome(others)}, but no ${courseFiles.settings}. Name your course folder, or a new one`,
-  )
-}
-
-/** One command opens the course many times, and starting git takes longer than the rest of that. */
-const isIgnoredByGit = memoize((name: string) => tryGit(root, ["check-ignore", "--quiet", name]) !== undefined)
-
-/** Refuses a place from which `kit`, the website or a push would take the folder to the students. */
-function requirePrivatePlace(folder: string): void {
-  const place = realPlaceOf(resolve(folder))
-
-  const kit = ancestorsOf(place).find((ancestor) => existsSync(join(ancestor, kitFile)))
-  if (kit !== undefined) {
+  const { roster, comments, tests, bugs, questions, format } = courseFiles
+  const others = names.filter((name) => ![roster, comments, tests, bugs, questions, format, "README.md"].includes(name))
+  if (others.length > 0) {
     throw new UsageError(
-      `--course ${folder}: this is inside the kit ${kit}, which students can read. Use another place`,
+      `--course ${folder}: this folder contains ${formatSome(others)}, but no ${courseFiles.settings}. Name your course folder, or a new one`,
     )
   }
 
-  const inRepository = relative(realpathSync(root), place)
-  const [top = ""] = inRepository.split(sep)
-  const isOnAnotherDrive = isAbsolute(inRepository)
-  if (top === ".." || isOnAnotherDrive) return
-
-  const isPublished = ["", "docs", "projects", "solutions", "tests", "workshop"].includes(top)
-  const isRepository = existsSync(join(root, ".git"))
-  const isTracked = isRepository && !isIgnoredByGit(top)
-  if (isPublished || isTracked) {
-    throw new UsageError(
-      `--course ${folder}: git does not ignore this folder, so it could be published with the workshop. Use a name that begins with "course", or a folder outside this repository`,
-    )
-  }
-}
-
-function ancestorsOf(path: string): readonly string[] {
-  return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))]
+  hideFromGit(folder)
+  return false
 }
 
 /** The text of a new `course.yaml`, with every default and a comment on each. */
@@ -150,14 +133,12 @@ export function defaultCourse(): Course {
 
 const gitAttributes = `# A fact's name has its checksum, so git must not change line endings.
 * -text
-
-# When two assistants each add a line, git keeps both. A deleted line beside them can come back too.
-/${courseFiles.settings} merge=union
-/${courseFiles.roster} merge=union
 `
 
 /** Writes the default settings, and what git needs if the folder becomes a repository. */
 export function createCourse(folder: string): void {
+  hideFromGit(folder)
+
   const files = {
     ".gitignore": `/${courseFiles.out}\n*.tmp\n`,
     ".gitattributes": gitAttributes,
@@ -167,6 +148,7 @@ export function createCourse(folder: string): void {
   for (const [name, text] of Object.entries(files)) {
     if (!existsSync(join(folder, name))) writeAtomically(join(folder, name), text)
   }
+  migrateCourse(folder)
 }
 
 export const rosterPath = (folder: string): string => join(folder, courseFiles.roster)

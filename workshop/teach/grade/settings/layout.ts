@@ -8,6 +8,9 @@ export const courseFiles = {
   bugs: "bugs",
   questions: "questions.json",
 
+  // The number of the folder's format.
+  format: "format.json",
+
   // The facts, which are only ever added to.
   submissions: "submissions",
   collections: "submissions/collections",

@@ -5,6 +5,7 @@ import { readSpec } from "../../../course/spec.ts"
 import { folder, raftStages, stages, type Stage } from "../../../course/stages.ts"
 import { filesIn } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
+import { withoutComments } from "../../../lib/tokens.ts"
 import { entries } from "../../../raft/loader/entry-points.ts"
 import { scoredPath } from "../../../test-runner/bundle/scored-mutants.ts"
 import { solutionIn } from "../../../test-runner/progress/language.ts"
@@ -77,6 +78,15 @@ function formatRuleMarkers(stage: Stage): string {
   return JSON.stringify({ hasChapters, markers })
 }
 
+/** An instructor may correct the comments that students read at any time, since those change no verdict. */
+const codeOf = memoize((path: string): string => {
+  const text = shippedText(path)
+  if (/^projects\/.*\.ts$/.test(path)) return withoutComments(text)
+  if (/^workshop\/languages\/.*\.py$/.test(path)) return text.replace(/^\s*(#.*|"""[^]*?""")\n/gm, "")
+  if (/^workshop\/languages\/.*\.go$/.test(path)) return text.replace(/^\s*\/\/ .*\n/gm, "")
+  return text
+})
+
 /** These files, and the files and packages that they use, directly or indirectly. */
 function withAllUsed(paths: readonly string[]): Inputs {
   // The loop also visits the files that it adds.
@@ -89,7 +99,7 @@ function withAllUsed(paths: readonly string[]): Inputs {
 
   const files = [...found].toSorted()
   return new Map([
-    ...files.map((path) => [path, shippedText(path)] as const),
+    ...files.map((path) => [path, codeOf(path)] as const),
     ...lockedVersions(files.flatMap((path) => importsOf(path).packages)),
     ["the bundler's settings", JSON.stringify(bundlerSettings())],
   ])

@@ -37,10 +37,12 @@ export function suiteFoldersNamedIn(code: string): readonly SuiteFolder[] {
   return suiteFolders.filter((folder) => code.includes(folder === "support" ? "tests/support/" : `/${folder.name}`))
 }
 
+export const commitOfClone = (): string | undefined => tryGit(root, ["rev-parse", "--short", "HEAD"])
+
 /** The value of `suites` for this clone. The commit is only there to tell people what to check out. */
 export function formatSuitesSetting(): string {
   const digests = suiteFolders.map((folder) => `${labelOf(folder)}=${digestInClone(folder)}`).join()
-  const commit = tryGit(root, ["rev-parse", "--short", "HEAD"])
+  const commit = commitOfClone()
   return commit === undefined ? digests : `${digests} from commit ${commit}`
 }
 

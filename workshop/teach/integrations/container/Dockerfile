@@ -7,4 +7,4 @@ RUN npm ci --no-audit --no-fund && mkdir -p .workshop && chmod -R a+rwX .worksho
 # Any user can then run it, and Go has a place for its cache.
 ENV HOME=/tmp
 WORKDIR /work
-ENTRYPOINT ["node", "/workshop/workshop/bin/workshop.js"]
+ENTRYPOINT ["sh", "/workshop/workshop/teach/integrations/container/entrypoint.sh"]

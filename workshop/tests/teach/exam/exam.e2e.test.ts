@@ -87,18 +87,35 @@ describe("grading", () => {
     await expectUsageError(`exam make ${list} --out ${out}2 --topics votes`, /votes.*log/)
   })
 
+  const otherFields = ["2a", "2b", "3a", "3b", "3c", "3d"]
+
+  test("a sheet without one of its questions gives no total, even if another sheet has that column", async () => {
+    const { mark, codes, keys } = await newExam()
+    const sheet = (first: string, i: number): string =>
+      `paper,${first},4 points,${otherFields.join()}\n${codes[i] ?? ""},${keys[i]?.[0] ?? ""},0`
+
+    const files = { "a.csv": sheet("Moves for question 1", 0), "b.csv": sheet("1", 1) }
+    const totals = await mark(files, exitCodes.failure, /Ada \(01\), question 1: .*no column/)
+    expect(totals).toEqual(["quiz", "pending", "8", ""])
+  })
+
+  test("an exam of a newer format is refused", async () => {
+    const folder = folderWith({ "exam.json": '{ "format": 2 }' })
+    await expectUsageError(`exam mark ${folder}`, "format 2")
+  })
+
   test("text files and forms are read, a typo is reported, and a person can give the points", async () => {
     const { out, mark, codes, keys } = await newExam()
 
     // Ada's last move names a server that does not exist.
     const rightMoves = keys[0]?.[0] ?? ""
     const adasMoves = rightMoves.replace(/n\d$/, "n8").replaceAll("; ", "\n")
-    const textFile = `1: ${adasMoves}\n4: Example: <b>\n4 points: 0\n`
+    const textFile = `1: ${adasMoves}\n${otherFields.join(":\n")}:\n4: Example: <b>\n4 points: 0\n`
 
     // The third student answers question 2a in a form.
     const paperCode = codes[2]?.toLowerCase() ?? ""
     const rightAnswer = keys[2]?.[1] ?? ""
-    const form = `Timestamp,Paper,"2a. Who can win?",4 points\nnow,${paperCode},${rightAnswer},1`
+    const form = `Timestamp,Paper,"2a. Who can win?",4 points,1,${otherFields.slice(1).join()}\nnow,${paperCode},${rightAnswer},1`
 
     const output = /Ada \(01\), question 1: .*n8.*Wei Li \(02\)/
     const totals = await mark({ "ada@x.edu.txt": textFile, "form.csv": form }, exitCodes.success, output)
@@ -115,7 +132,7 @@ describe("grading", () => {
     const adasCode = codes[0] ?? ""
     const adasAnswer = keys[0]?.[0] ?? ""
     const rows = [
-      "paper,student,1,4 points",
+      `paper,student,1,4 points,${otherFields.join()}`,
       ",Wei Li,,6",
       "ZZZZZ,Ada,,6",
       ",Nobody,,6",

@@ -34,7 +34,7 @@ test("answers that cannot be matched, or that are for somebody else's paper", ()
     { code: "BBBBB", identifiers: ["03"] },
     { code: "CCCCC", identifiers: ["Nobody"] },
   ]
-  const entries = rows.map((row, i) => ({ ...row, location: `row ${i + 2}`, answers: { 1: "deliver" } }))
+  const entries = rows.map((row, i) => ({ ...row, location: `row ${i + 2}`, fields: ["1"], answers: { 1: "deliver" } }))
   const { notes, refused } = matchAnswersToStudents(entries, { title: "", seed: "", papers })
 
   expect(screen([...notes, ...refused])).toMatchSnapshot()

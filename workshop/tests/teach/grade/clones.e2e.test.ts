@@ -74,7 +74,7 @@ describe.skipIf(process.platform === "win32")("a folder of clones", () => {
 
     for (const student of ["ada", "ben"]) {
       cloneInto(folder, student, host, student)
-      await course.collect(folder)
+      await course.collect(folder, "4 --on-time")
     }
 
     expect(course.scores()).toEqual(["ada 10", "ben 10"])

@@ -1,5 +1,5 @@
 /** Tests which folders are refused as a course folder, and what happens if its facts are damaged. */
-import { appendFileSync, existsSync, rmSync, symlinkSync } from "node:fs"
+import { appendFileSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { createCourse, isCourse, openCourse } from "../../../teach/grade/settings/course-folder.ts"
@@ -13,23 +13,27 @@ import { expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
 
 const source = makeFolder({ "ada/index.ts": workPassing(7) })
 
-test("git keeps the lines that two assistants add at the same place in course.yaml", () => {
+test("git does not bring back a line that one assistant deletes while another adds one below it", () => {
   const folder = makeFolder()
   createCourse(folder)
   const commit = (): string => git(folder, ["commit", "--quiet", "--all", "--message", "an edit"])
+
+  const settings = join(folder, "course.yaml")
+  const empty = readFileSync(settings, "utf8")
+  appendFileSync(settings, "  - wrong\n")
 
   git(folder, ["init", "--quiet", "--initial-branch", "main"])
   git(folder, ["add", "--all"])
   commit()
 
-  for (const name of ["ada", "ben"]) {
+  for (const [name, lines] of Object.entries({ ada: "", ben: "  - wrong\n  - new\n" })) {
     git(folder, ["switch", "--quiet", "--create", name, "main"])
-    appendFileSync(join(folder, "course.yaml"), `  - ${name}\n`)
+    writeFileSync(settings, empty + lines)
     commit()
   }
-  git(folder, ["merge", "--quiet", "--no-edit", "ada"])
 
-  expect(openCourse(folder).settings.ignored).toEqual(["ben", "ada"])
+  expect(() => git(folder, ["merge", "--quiet", "--no-edit", "ada"])).toThrow()
+  expect(() => openCourse(folder)).toThrow("course.yaml:")
 })
 
 describe.skipIf(process.platform === "win32")("grade", () => {

@@ -1,13 +1,7 @@
 /** Tests how `grade` finds the student behind a submission. A score must never go to another person. */
-import { execFileSync } from "node:child_process"
-import { chmodSync, readFileSync } from "node:fs"
-import { join } from "node:path"
 import { expect, test } from "vitest"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
-import { writeOut } from "../../../teach/grade/out/write-out.ts"
 import { findPeople, foldCase, formatPerson, takeName, type Person } from "../../../teach/people/person.ts"
-import { git } from "../../../lib/git.ts"
-import { root } from "../../../lib/root.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { collection, entry, gradebookOf, person, totalsOf } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -101,10 +95,10 @@ test.each<[keyof typeof rosters, Person, string | undefined]>([
   ["Canvas", person("A. Q.", null, "ada@x"), "1001"],
 ])("with the %s roster, the work of %j goes to the id %s", (kind, author, id) => {
   const collections = [collection("2026-01-01", [entry(author, "10")])]
-  const { rows, unknownAuthors } = gradebookOf({ roster: rosters[kind], collections })
+  const { rows, unclaimed } = gradebookOf({ roster: rosters[kind], collections })
 
   expect(rows.find(({ total }) => total.outcome.score === 10)?.student.id).toBe(id)
-  expect(unknownAuthors).toEqual(id === undefined ? [author] : [])
+  expect(unclaimed.map(({ upload }) => upload.author)).toEqual(id === undefined ? [author] : [])
 })
 
 test("a name is not enough if the source has two authors of that name", () => {
@@ -130,7 +124,7 @@ ignored: [ben]`
 
   expect(gradebookOf({ settings, collections, roster: "ada" })).toMatchObject({
     rows: [{ total: { outcome: { score: 7 } } }],
-    unknownAuthors: [],
+    unclaimed: [],
   })
   expect(totalsOf({ settings, collections })).toEqual([7, 9])
 })
@@ -146,57 +140,6 @@ test("an instructor names a student by id, email or name", () => {
   expect(find("Bo")).toEqual(["Bo (Participant 1)", "Bo (2)"])
   expect(find("Cy")).toEqual([])
 })
-
-test.skipIf(process.platform === "win32")("grades.csv has ids and emails, and mail.sh uses the emails", () => {
-  // This fake `mail` command prints the recipient and the first line of the message.
-  const out = makeFolder({ mail: '#!/bin/sh\necho "$3 $(head -n 1)"' })
-  chmodSync(join(out, "mail"), 0o755)
-
-  function mail(roster: string): string {
-    writeOut(out, gradebookOf({ roster }), { problems: [], isLive: false })
-    const script = join(root, "workshop/teach/integrations/feedback/mail.sh")
-    return execFileSync("sh", [script, out], { env: { PATH: `${out}:/usr/bin:/bin` }, encoding: "utf8", stdio: "pipe" })
-  }
-
-  const roster = "name,id,email\nBo,01,a@x\nBo,2,b@x\n"
-  expect(mail(roster)).toBe("a@x # Bo: 0 of 0\nsent to a@x\nb@x # Bo: 0 of 0\nsent to b@x\n")
-  expect(readFileSync(join(out, "grades.csv"), "utf8")).toMatch(/^\ufeffstudent,id,email,.*\r\nBo,01,a@x,/)
-
-  expect(() => mail(`${roster}Cy,,`)).toThrow('"Cy"')
-})
-
-test.skipIf(process.platform === "win32")("push.sh pushes nothing to a repository that students share", () => {
-  const folder = makeFolder({
-    "grades/students/ann/feedback.md": "# ann: 1 of 2",
-    "grades/students/bo/feedback.md": "# bo: 2 of 2",
-  })
-  git(folder, ["init", "--quiet", "--bare", "class.git"])
-  for (const name of ["ann", "bo"]) git(folder, ["clone", "--quiet", "class.git", `clones/${name}`])
-
-  const script = join(root, "workshop/teach/integrations/feedback/push.sh")
-  const push = () => execFileSync("sh", [script, "grades", "clones"], { cwd: folder, stdio: "pipe" })
-
-  expect(push).toThrow("class.git")
-  expect(git(join(folder, "class.git"), ["branch"])).toBe("")
-})
-
-test.skipIf(process.platform === "win32")(
-  "push.sh pushes a student's feedback to the clone that had their work",
-  () => {
-    const folder = makeFolder()
-    git(folder, ["init", "--quiet", "--bare", "ada.git"])
-    git(folder, ["clone", "--quiet", "ada.git", "clones/raft-aq"])
-
-    const collections = [collection("2026-01-01", [entry("raft-aq", "7", { repository: "ada.git" })])]
-    const gradebook = gradebookOf({ settings: "aliases: { raft-aq: ada }", collections })
-    writeOut(join(folder, "out"), gradebook, { problems: [], isLive: false })
-
-    const script = join(root, "workshop/teach/integrations/feedback/push.sh")
-    execFileSync("sh", [script, "out", "clones"], { cwd: folder, stdio: "pipe" })
-
-    expect(git(join(folder, "ada.git"), ["show", "graded-feedback:feedback.md"])).toMatch(/^# ada: 7 of 10/)
-  },
-)
 
 test("an alias for a name does not take the work of a namesake whom the roster knows", () => {
   const roster = "name,email\nWei Li,wei1@x\nW. Li,wei2@x"

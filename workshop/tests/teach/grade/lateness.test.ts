@@ -11,11 +11,13 @@ const handedIn = (student: string, submission: string, time: string) =>
 describe("with a platform's times", () => {
   test.each([
     ["2026-10-31T23:59:00-04:00", "", 10],
-    ["2026-10-31T23:59:01-04:00", "", 9],
+    ["2026-11-01T00:09:00-04:00", "", 10],
+    ["2026-11-01T00:09:01-04:00", "", 9],
     ["2026-11-01T23:59:00-05:00", "", 9],
     ["2026-11-01T23:59:01-05:00", "", 8],
     ["2026-11-07T23:59:00-05:00", "", 5],
-    ["2026-11-07T23:59:01-05:00", "", 0],
+    ["2026-11-08T00:09:00-05:00", "", 5],
+    ["2026-11-08T00:09:01-05:00", "", 0],
     ["2026-11-01T23:30:00-05:00", "{ student: ADA@x, days: 1 }", 10],
     ["2026-11-08T23:30:00-05:00", "{ student: 01, days: 1 }", 5],
     ["2026-11-03T12:00:00-05:00", "{ student: ada, until: 2026-11-03 12:00 }", 10],
@@ -53,11 +55,27 @@ describe("with a repository", () => {
     collection(time, [entry("ada", submission, { repository: "ada.git" })], { fetched })
 
   test.each([
-    ["the first look is days after the deadline", [look("2026-11-05", "10")], 10],
-    ["the last look without it was before the deadline", [look("2026-10-31", "5"), look("2026-11-05", "10")], 10],
+    ["the first look is days after the deadline", [look("2026-11-05", "10")], "pending"],
+    ["the first look is a month after the closing date", [look("2026-12-08", "10")], "pending"],
+    ["cron looks at 00:05", [look("2026-11-01T04:05Z", "10")], 10],
+    ["a push is found within the grace", [look("2026-11-01T04:00Z", "5"), look("2026-11-01T04:05Z", "10")], 10],
+    ["the project closed between two looks", [look("2026-11-01T04:00Z", "5"), look("2026-12-08", "10")], "pending"],
+    [
+      "the last look without it was before the deadline",
+      [look("2026-10-31", "5"), look("2026-11-05", "10")],
+      "pending",
+    ],
     ["a look just after the deadline did not find it", [look("2026-11-01T04:00Z", "5"), look("2026-11-05", "10")], 9],
-    ["that look reached only another repository", [look("2026-11-02", "5", ["ben.git"]), look("2026-11-05", "10")], 10],
-    ["a look after the closing date did not find it", [look("2026-11-09", "5"), look("2026-11-10", "10")], 5],
+    [
+      "that look reached only another repository",
+      [look("2026-11-02", "5", ["ben.git"]), look("2026-11-05", "10")],
+      "pending",
+    ],
+    [
+      "a look after the closing date did not find it",
+      [look("2026-10-31", "5"), look("2026-11-09", "5"), look("2026-11-10", "10")],
+      5,
+    ],
     ["worse work was pushed later", [look("2026-10-31", "10"), look("2026-11-05", "5")], 10],
   ])("if %s", (_, collections, score) => {
     expect(totalsOf({ settings: due, roster: "ada", collections })).toEqual([score])
@@ -71,7 +89,21 @@ describe("with a repository", () => {
     ]
     const { rows } = gradebookOf({ settings: due, roster: "ada", collections })
 
-    expect(rows[0]?.projects[0]?.submissions[1]?.arrival).toEqual({ kind: "unknown" })
+    expect(rows[0]?.projects[0]?.submissions[1]?.arrival).toMatchObject({ by: "collection" })
+  })
+
+  test("--on-time does not outweigh a fetch that proves a push late", () => {
+    const collections = [
+      look("2026-11-01T04:00Z", "5"),
+      { ...look("2026-11-05", "10"), isDeclaredOnTime: true } as const,
+    ]
+    expect(totalsOf({ settings: due, roster: "ada", collections })).toEqual([9])
+  })
+
+  test("the time of a collection does not accept the work on another branch", () => {
+    const entries = [entry("ada", "5"), entry("ada", "9", { doubt: "other branch", branch: "fix" })]
+    const settings = `${due}times: [{ collection: 2026-11-05, time: 2026-10-31 12:00 }]`
+    expect(totalsOf({ settings, roster: "ada", collections: [collection("2026-11-05", entries)] })).toEqual(["pending"])
   })
 
   test("a void look still proves that a later push was late", () => {
@@ -84,7 +116,7 @@ describe("with a repository", () => {
 
 describe("with downloads that have no times", () => {
   const collections = [
-    collection("2026-11-09", [entry("ada", "5"), entry("ben", "8")]),
+    collection("2026-11-09", [entry("ada", "5"), entry("ben", "8")], { isDeclaredOnTime: true }),
     collection("2026-11-16", [entry("ada", "10"), entry("ben", "8")]),
   ]
 
@@ -108,12 +140,30 @@ describe("with downloads that have no times", () => {
     expect(totalsOf({ settings, roster: "ada", collections: [late] })).toEqual([total])
   })
 
-  test("before the project closes, a second version waits for a time, but another section's first does not", () => {
-    const settings = "projects: { 4: { due: 2026-10-31 23:59 } }"
-    const sections = [collection("2026-11-02", [entry("ada", "5")]), collection("2026-11-03", [entry("ben", "8")])]
+  test.each([
+    ["nothing", {}, {}, "pending"],
+    ["the instructor's word", {}, { isDeclaredOnTime: true }, 10],
+    ["Canvas's word", { isNotMarkedLate: true }, {}, 10],
+    ["the instructor's word against Canvas's", { doubt: "marked late" }, { isDeclaredOnTime: true }, "pending"],
+  ] as const)("work that is first collected after the deadline, with %s", (_, ofEntry, ofCollection, total) => {
+    const collections = [collection("2026-11-03", [entry("ada", "10", ofEntry)], ofCollection)]
+    expect(totalsOf({ settings: due, roster: "ada", collections })).toEqual([total])
+  })
 
-    expect(totalsOf({ settings, collections })).toEqual(["pending", 8])
-    expect(totalsOf({ settings, collections: sections })).toEqual([5, 8])
+  test("work that earns nothing needs no time", () => {
+    const { rows } = gradebookOf({ settings: due, collections: [collection("2026-11-03", [entry("ada", "0")])] })
+    expect(rows[0]?.projects[0]?.outcome).toEqual({ kind: "scored", score: 0 })
+  })
+
+  test("Canvas's word counts for another section, but not for what may be the next assignment", () => {
+    const unmarked = (id: string, submission: string) => entry(person("", id), submission, { isNotMarkedLate: true })
+    const collections = [
+      collection("2026-11-02", [unmarked("1", "5")]),
+      collection("2026-11-03", [unmarked("2", "8")]),
+      collection("2026-11-09", [unmarked("1", "10")]),
+    ]
+
+    expect(totalsOf({ settings: due, roster: "name,id\nada,1\nben,2", collections })).toEqual(["pending", 8])
   })
 
   test("if the late download was collected first, a time for the other one makes its work punctual", () => {
@@ -143,8 +193,8 @@ describe("other exceptions", () => {
     expect(totalsOf({ collections: [...collections, later] })).toEqual(["pending", 8])
   })
 
-  test("if two runs disagree, the better one counts", () => {
-    const { rows } = gradebookOf({ collections, results: { 8: [resultWith(6), resultWith(7), resultWith(5)] } })
-    expect(rows[0]?.projects[0]?.best?.verdict).toMatchObject({ score: 7, isInconsistent: true })
+  test("if two runs disagree, the score is pending", () => {
+    const runs = [6, 7].map((passing) => ({ ...resultWith(passing), isolation: "bubblewrap" }) as const)
+    expect(totalsOf({ roster: "ada\nben", collections, results: { 8: runs } })).toEqual(["pending", "pending"])
   })
 })

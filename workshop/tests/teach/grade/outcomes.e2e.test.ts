@@ -6,10 +6,9 @@ import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
 import { stages } from "../../../course/stages.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
-import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
+import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
-import { collection, entry } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectFailure, expectSuccess, expectUsageError } from "../../helpers/run-here.ts"
 import { studentFile, studentProjectFiles } from "../../helpers/student-work.ts"
@@ -26,7 +25,7 @@ const courseOf = (students: string, settings = "") => new CourseFolder(settings,
 async function lineToCopy(course: CourseFolder, kind: string): Promise<string> {
   const printed = await expectFailure(course.command(), "# ben, project")
   expect(course.awaited()).toContain(kind)
-  return /- \{.*?\}/.exec(printed)?.[0] ?? ""
+  return /- \{ submission.*?\}/.exec(printed)?.[0] ?? ""
 }
 
 test.each([undefined, "python", "go"])(
@@ -108,7 +107,7 @@ describe.skipIf(process.platform === "win32")("an upload", () => {
     await course.collect(makeFolder({ "ben.7z": "some bytes" }))
     await course.collect(makeFolder({ "ben/index.ts": workPassing(7) }))
 
-    const line = await lineToCopy(course, "after the deadline")
+    const line = await lineToCopy(course, "no time")
     course.configure(`${due}times:\n${line.replace("YYYY-MM-DD HH:MM", "2020-01-01 11:00")}`)
     await expectSuccess(course.command(), "pending → 7")
   })
@@ -129,15 +128,6 @@ describe.skipIf(process.platform === "win32")("an upload", () => {
     await course.collect(source)
 
     expect(course.scores()).toEqual(["ada 9", "ben 7", "cy pending", "dev 4"])
-  })
-
-  test("that release 6.0.0 could not read is no longer a 0, and the change is listed", async () => {
-    const course = courseOf("ben")
-    const remarks = ["no project folder such as `04-the-log/`: the submission contains projects.7z"]
-    new FactStore(course.path).addCollection(collection("2026-01-01", [entry("ben", null, { remarks })]), new Map())
-    course.write("out/grades.csv", "student,id,email,project 4,total,of\nben,,,0,0,10")
-
-    await expectFailure(course.command(), /0 → pending.*projects.7z/)
   })
 })
 
@@ -225,10 +215,10 @@ describe.skipIf(process.platform === "win32")("a decision", () => {
 
   test("to void a late improvement leaves the punctual work alone", async () => {
     const course = courseOf("ben", due)
-    await course.collect(withCode("a()", "same()"), "5")
+    await course.collect(withCode("a()", "same()"), "5 --on-time")
     await course.collect(withCode(workPassing(10), "same()"), "5")
 
-    const line = await lineToCopy(course, "after the deadline")
+    const line = await lineToCopy(course, "no time")
     course.configure(`${due}void:\n${line.replace(/time: .* /, "reason: Late ")}`)
     await expectSuccess(course.command(), "pending → 8")
   })

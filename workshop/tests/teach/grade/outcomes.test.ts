@@ -9,6 +9,7 @@ import { collection, entry, gradebookOf, gradeTests, person, resultWith, totalsO
 const due = "projects: { 4: { due: 2027-02-05 23:59 }, 5: {} }\n"
 const extended = `${due}extensions: [{ student: ben, days: 5 }]`
 
+const onTime = { isNotMarkedLate: true } as const
 const passed = { id: "4a.1", title: "", rules: [1], points: 1, passed: true }
 const unwritten = { ...passed, passed: false, unwritten: true } as const
 
@@ -21,14 +22,14 @@ test.each([
   ["work that Canvas calls late", "2027-02-07", [entry("ben", "8", { doubt: "marked late" })], 8],
 ])("with an extension until 10 February, and %s on %s", (_, time, entries, total) => {
   const results = { skeleton: [{ tests: [unwritten, { ...passed, points: 0 }], hasSecrets: false }] }
-  const collections = [collection(time, [entry("ada", "7"), ...entries])]
+  const collections = [collection(time, [entry("ada", "7", onTime), ...entries])]
 
   expect(totalsOf({ settings: extended, collections, results })).toEqual([7, total])
 })
 
 test("a folder with one repaired upload does not show that another student has missed their deadline", () => {
   const collections = [
-    collection("2027-02-07", [entry("ada", "7"), entry("cy", "7")]),
+    collection("2027-02-07", [entry("ada", "7", onTime), entry("cy", "7", onTime)]),
     collection("2027-02-12", [entry("cy", "7")]),
   ]
   expect(totalsOf({ settings: extended, roster: "ada\nben\ncy", collections })).toEqual([7, "not due", 7])
@@ -65,9 +66,27 @@ test("Gradescope gets the reason for an unreadable upload, and no score", () => 
   expect(results).not.toContain('"score"')
 })
 
+test("a collection in which nobody has begun is a question, until it is confirmed or a later one has work", () => {
+  const results = { skeleton: [{ tests: [unwritten], hasSecrets: false }] }
+  const wrong = collection("2027-02-07", [entry("ada", "skeleton")])
+  const right = collection("2027-02-08", [entry("ada", "7")])
+
+  expect(totalsOf({ results, collections: [wrong] })).toEqual(["pending", "pending"])
+  expect(totalsOf({ results, collections: [wrong], settings: "confirmed: [2027-02-07]" })).toEqual([0, 0])
+  expect(totalsOf({ results, collections: [wrong, right] })).toEqual([7, 0])
+})
+
+test("an unreadable upload that could earn a bonus is a question", () => {
+  const results = { done: [{ tests: [passed, { ...unwritten, isOptional: true } as const], hasSecrets: false }] }
+  const collections = [collection("2027-02-01", [entry("ada", "x", { unreadable: "damaged" }), entry("ada", "done")])]
+
+  expect(totalsOf({ roster: "ada", results, collections })).toEqual(["pending"])
+  expect(totalsOf({ roster: "ada", results, collections, settings: "bonusPercent: 0" })).toEqual([10])
+})
+
 test.each([
   ["1 day 9 hours late", "Sunday, 7 February 2027, 9:00 AM", 8],
-  ["6 mins 20 secs late", "Saturday, February 6, 2027, 12:05 AM", 9],
+  ["16 mins 20 secs late", "Saturday, February 6, 2027, 12:15 AM", 9],
   ["13 hours 1 min late", "Saturday, 6 February 2027, 13:00", 9],
   ["Submitted for grading", "Friday, 5 February 2027, 11:00 PM", 10],
   ["1 day 3 hours late", "Sunday, 7 February 2027, 9:00 AM", "pending"],
@@ -108,31 +127,6 @@ test("an old worksheet does not make a later version punctual", () => {
   expect(totalsOf({ settings: due, roster, collections })).toEqual(["pending"])
 })
 
-test.each([
-  ["raft-ben", "Ben Li"],
-  ["ben@example.edu_1_handin", "Ben Li"],
-  ["raft-Quill-Dev-2", "Ada Quill"],
-  ["project-4", undefined],
-  ["raft-reuben", undefined],
-  ["raft-ada-ben", undefined],
-  ["ben@elsewhere.org_1_handin", undefined],
-  ["reuben@example.edu_1_handin", undefined],
-  ["ben.marsh", undefined],
-  ["Ben Marsh", undefined],
-  ["solution-for-ben", undefined],
-])("the folder %s is the work of %s", (name, student) => {
-  const roster = "name,id,email,login\nAda Quill,4,ada@example.edu,quill-dev\nBen Li,1,ben@example.edu,"
-  const collections = [collection("2027-01-01", [entry(name, "10")])]
-  const { rows } = gradebookOf({ roster, collections, settings: "ignored: [solution-for-ben]" })
-
-  expect(rows.find(({ total }) => total.outcome.score === 10)?.student.student).toBe(student)
-})
-
-test.each([person("Ben_Li"), person("ben", "4")])("%j points to two students, and so is nobody's", (author) => {
-  const roster = "name,id,email\nBen Li,4,bli@x\nBen Marsh,5,ben@x"
-  expect(totalsOf({ roster, collections: [collection("2027-01-01", [entry(author, "10")])] })).not.toContain(10)
-})
-
 test.each(["dev@x", "dev", "Dev Patel", "pateldev", "104"])("the alias %j lets Dev hand in for a pair", (alias) => {
   const roster = 'Student,ID,SIS Login ID,Section\n"Patel, Dev",104,dev@x,A\n"Ray, Eve",105,eve@x,A'
   const collections = [4, 5].map((project) =>
@@ -142,9 +136,9 @@ test.each(["dev@x", "dev", "Dev Patel", "pateldev", "104"])("the alias %j lets D
   expect(totalsOf({ roster, collections, settings: `aliases: { ${alias}: { 4: [dev, eve] } }` })).toEqual([14, 7])
 })
 
-test("a folder that was voided in release 6.0.0 stays void when more is found in it", () => {
+test("a void collection of format 1 without copies stays void when more is found in it", () => {
   const again = [entry("ada", "7", { upload: "a" }), entry("ada", "9", { upload: "a" })]
-  const collections = [collection("2027-01-01", [entry("ada", "7")]), collection("2027-01-02", again)]
+  const collections = [collection("2027-01-01", [entry("ada", "7")], { format: 1 }), collection("2027-01-02", again)]
 
   expect(gradebookOf({ collections, settings: "void: [{ collection: 2027-01-01, reason: x }]" }).projects).toEqual([])
 })

@@ -1,10 +1,10 @@
 /** Tests the instructor's pages. */
 import { expect, test } from "vitest"
-import { withLoadErrorsMarked } from "../../../teach/grade/facts/older-facts.ts"
 import type { TestRecord } from "../../../teach/grade/facts/test-record.ts"
 import { formatHistoryPage } from "../../../teach/grade/out/history-page.tsx"
-import { formatReportPage, formatWallPage } from "../../../teach/grade/out/report.tsx"
+import { formatReportPage } from "../../../teach/grade/out/report.tsx"
 import { stateOf } from "../../../teach/grade/out/sentences.ts"
+import { formatWallPage } from "../../../teach/grade/out/wall.tsx"
 import { gradeTests } from "../../helpers/course.ts"
 
 const failed = { id: "4e.1", title: "`termAt` is right", rules: [11], points: 1, passed: false }
@@ -21,6 +21,12 @@ test("the report shows where the class is stuck, with the rule, and has no Markd
   expect(page.replace(/<style>.*<\/style>/s, "")).not.toMatch(/`|\*\*/)
 })
 
+test("the report says whose each upload is, and why", () => {
+  expect(formatReportPage(gradebook, [], false)).toMatch(
+    /<code>ada #\w{8}<\/code><\/td><td>ada<\/td><td>[^<]*whole name/,
+  )
+})
+
 test("a student's history shows their message as text", () => {
   const page = formatHistoryPage(gradebook, row, new Map())
 
@@ -28,8 +34,9 @@ test("a student's history shows their message as text", () => {
   expect(page).not.toContain("<script>")
 })
 
-test("the wall has the scores, but no failed test", () => {
-  expect(formatWallPage(gradebook)).toContain("5 of 10")
+test("the wall has the progress, even of work without a time, but no failed test", () => {
+  const untimed = gradeTests({ 4: tests }, "projects: { 4: { due: 2020-01-01 00:00 } }").gradebook
+  expect(formatWallPage(untimed)).toContain("1 of 2 tests")
   expect(formatWallPage(gradebook)).not.toContain("4e.1")
 })
 
@@ -60,15 +67,4 @@ test.each<[string, readonly TestRecord[]]>([
   ["throws in every test", [{ ...failed, blame: { rules: [11], error: "index.ts:7", isFirst: true } }]],
 ])("code that %s has loaded", (_, records) => {
   expect(gradeTests({ 4: records }).row.projects.map(stateOf)).toEqual(["unfinished"])
-})
-
-test.each([
-  ["does not load", "index.ts:4: a syntax error", "index.ts:4: a syntax error"],
-  ["does not load", "your files do not load: boom", "scenario: an empty log\nyour files do not load: boom"],
-  ["unfinished", "scenario: an empty log\nboom", "scenario: a long log\nboom"],
-])("a result of release 6.1.0 is shown as %j if its messages are %j and %j", (state, ...messages) => {
-  const blame = { rules: [11], error: "index.ts:4", isFirst: false }
-  const old = { tests: messages.map((message) => ({ ...failed, message, blame })), hasSecrets: false }
-
-  expect(gradeTests({ 4: withLoadErrorsMarked(old).tests }).row.projects.map(stateOf)).toEqual([state])
 })

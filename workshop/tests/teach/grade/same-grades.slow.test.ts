@@ -80,7 +80,7 @@ const gradebookIn = (folder: string) =>
 async function runSuites(folder: string, { shard, jobs }: Pick<Grading, "shard" | "jobs">, runSuite: Graders["run"]) {
   const store = new FactStore(folder)
   const runs = missingRuns(gradebookIn(folder)).filter((run) => !shard || isInShard(run, shard))
-  return await runMissing(runs, { course: courseIn(folder), store, runSuite, jobs, onRun: () => undefined })
+  return await runMissing(runs, { store, runSuite, isolationOf: () => "bubblewrap", jobs, onRun: () => undefined })
 }
 
 async function grade(folder: string, grading: Grading, scheduler: fc.Scheduler): Promise<void> {

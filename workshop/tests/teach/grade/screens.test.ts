@@ -1,7 +1,7 @@
 /** Pins what `grade` tells the instructor in the terminal, and a student in the feedback. */
 import { describe, expect, test } from "vitest"
 import { printCollected, printQuestion, printSummary } from "../../../teach/commands/grade/summary.ts"
-import { formatWarning } from "../../../teach/commands/isolation.ts"
+import { describeRefusal } from "../../../teach/commands/isolation.ts"
 import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
 import type { Entry } from "../../../teach/grade/facts/facts.ts"
 import type { TestRecord } from "../../../teach/grade/facts/test-record.ts"
@@ -27,8 +27,8 @@ function questionsIn(gradebook: Gradebook, problems: readonly RunProblem[] = [])
   return printedBy(() => [...notices(gradebook), ...openQuestions(gradebook, problems)].forEach(printQuestion))
 }
 
-const classWith = (entries: readonly Entry[], settings = ""): Gradebook =>
-  gradebookOf({ settings, collections: [collection("2027-02-08", entries)] })
+const classWith = (entries: readonly Entry[], settings = "", roster = "ada\nben"): Gradebook =>
+  gradebookOf({ settings, roster, collections: [collection("2027-02-08", entries)] })
 
 describe("the terminal", () => {
   test("after a collection with an unreadable upload, of a project whose solution is out", async () => {
@@ -40,23 +40,33 @@ describe("the terminal", () => {
   })
 
   test("after a run that has changed a score", async () => {
-    const gradebook = classWith([entry("ada", "10"), entry("ben", "7", { time: twoDaysLate })], due)
+    const gradebook = classWith(
+      [entry("ada", "10", { isNotMarkedLate: true }), entry("ben", "7", { time: twoDaysLate })],
+      due,
+    )
     const changes = [{ student: "ben", column: "project 4", before: "7", after: "5.6", note: "2 days late" }]
-    const summary = { collected: gradebook.projects.map(({ stage }) => stage), changes, problems: [] }
+    const summary = { changes, problems: [] }
 
     expect(await printedBy(() => printSummary("a-class", gradebook, summary))).toMatchSnapshot()
   })
 
-  test.each<[string, readonly Entry[], string]>([
+  test.each<[string, readonly Entry[], string, string?]>([
     ["an unknown author", [entry("ada", "7"), entry("laptop", "9")], ""],
+    ["a name that resembles a student's", [entry("raft-ben", "9")], "", "name,login\nAda Quill,ada\nBen Li,ben"],
+    ["a name that two students share", [entry("Wei Li", "9")], "", "name,id\nWei Li,1\nWei Li,2"],
+    ["work without a time", [entry("ada", "7"), entry("ben", "9")], due],
     ["an unreadable upload", [entry("ben", "x", { unreadable: "ben.7z cannot be read" })], ""],
     ["work that was never pushed", [entry("ben", "3"), entry("ben", "9", { doubt: "never pushed" })], ""],
     ["work on another branch", [entry("ben", "9", { doubt: "other branch", branch: "fix" })], ""],
     ["work that Canvas calls late", [entry("ben", "9", { doubt: "marked late" })], due],
-    ["a student who still has time", [entry("ada", "7")], `${due}extensions: [{ student: ben, days: 5 }]`],
+    [
+      "a student who still has time",
+      [entry("ada", "7", { isNotMarkedLate: true })],
+      `${due}extensions: [{ student: ben, days: 5 }]`,
+    ],
     ["work that has not been run", [entry("ada", "new")], ""],
-  ])("with %s", async (_, entries, settings) => {
-    expect(await questionsIn(classWith(entries, settings))).toMatchSnapshot()
+  ])("with %s", async (_, entries, settings, roster = undefined) => {
+    expect(await questionsIn(classWith(entries, settings, roster))).toMatchSnapshot()
   })
 
   test.each(["needs trust", "failed"] as const)("with a run of the kind: %s", async (kind) => {
@@ -67,7 +77,7 @@ describe("the terminal", () => {
   })
 
   test("where bubblewrap fails", () => {
-    expect(screen(formatWarning({ kind: "fails", error: "bwrap: no permission" }))).toMatchSnapshot()
+    expect(screen(describeRefusal({ kind: "fails", error: "bwrap: no permission" }, ["grade"]) ?? "")).toMatchSnapshot()
   })
 
   test("with the history of a student who has improved their work, and then missed the closing date", () => {

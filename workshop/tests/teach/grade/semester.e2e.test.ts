@@ -1,4 +1,4 @@
-/** Tests the weeks of a course, with the slips that used to lose or falsify a score. The results are made up. */
+/** Tests the weeks of a course, with the slips that could lose or falsify a score. The results are made up. */
 import { spawn } from "node:child_process"
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
@@ -94,7 +94,7 @@ describe.skipIf(process.platform === "win32")("a course", () => {
 
     const closed = "projects: { 4: { closes: 2020-01-01 00:00 } }\n"
     const course = new CourseFolder(closed)
-    await course.collect(join(folder, "class"))
+    await course.collect(join(folder, "class"), "4 --on-time")
 
     pushTo(host, "ben", workPassing(10))
     course.configure(`${closed}seeds: 7\nscores: [{ student: dev, project: 4, score: 8 of 10, reason: An appeal }]`)

@@ -22,7 +22,7 @@ test("the table follows pushes and saved files, and only new work runs", async (
     return Promise.resolve(resultWith(passing))
   })
   const graders = { check: () => Promise.resolve(), run }
-  const update = followClass(source, { projects: stagesOf([4]), graders, jobs: 1 })
+  const update = followClass(source, { projects: stagesOf([4]), graders, requireBubblewrap: false, jobs: 1 })
   const look = async (): Promise<string> => (await capture(update)).out
 
   expect(await look()).toMatch(/ada +3 of 10.*ben +4 of 10/s)

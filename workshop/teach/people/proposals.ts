@@ -1,0 +1,35 @@
+/** Finds the students whom a name resembles. That is no evidence, so it only decides what the instructor is asked. */
+import { memoize } from "../../lib/memoize.ts"
+import { isFullName, wordsOf } from "./person.ts"
+import { hasFullName, type Roster, type Student } from "./roster.ts"
+
+const lettersOf = (words: readonly string[]): string => words.join("").normalize("NFD").replace(/\p{M}/gu, "")
+
+/** A name without accents and spaces, with the last name at either end, as in Canvas's `quillada`. */
+const spellingsOf = memoize((name: string): readonly string[] => {
+  const words = wordsOf(name)
+  return words.map((_, i) => lettersOf([...words.slice(i), ...words.slice(0, i)]))
+})
+
+/** Returns the students who might call themselves by this name, such as `wei`, `liwei` or `Wei Li, final`. */
+export function bearersOf(name: string, roster: Roster): readonly Student[] {
+  const letters = lettersOf(wordsOf(name))
+  const resembles = (each: Student): boolean => spellingsOf(each.student).includes(letters) || hasFullName(name, each)
+  return [...new Set([...roster.named(name), ...roster.withWords(name), ...roster.students.filter(resembles)])]
+}
+
+/**
+ * Returns the student that a name points to, unless some of it points elsewhere. `raft-tom` is proposed for the student
+ * whose login is `tom`, but `tom_okafor` is not, if somebody else is called Okafor.
+ */
+export function proposalFor(name: string, roster: Roster): Student | undefined {
+  const [student, ...others] = new Set([...bearersOf(name, roster), ...roster.mentionedIn(name)])
+  if (!student || others.length > 0) return undefined
+
+  // `Ben Marsh` is more likely missing from the roster than the student whose login is `ben`.
+  if (isFullName(name) && !bearersOf(name, roster).includes(student)) return undefined
+
+  const own = wordsOf([student.student, student.email, student.id].join(" "))
+  const isAnothers = (word: string): boolean => !own.includes(word) && roster.withWords(word).length > 0
+  return wordsOf(name).some(isAnothers) ? undefined : student
+}
