@@ -1,6 +1,6 @@
 /** Finds the students whom a name resembles. That is no evidence, so it only decides what the instructor is asked. */
 import { memoize } from "../../lib/memoize.ts"
-import { isFullName, wordsOf } from "./person.ts"
+import { hasWords, isFullName, wordsOf } from "./person.ts"
 import { hasFullName, type Roster, type Student } from "./roster.ts"
 
 const lettersOf = (words: readonly string[]): string => words.join("").normalize("NFD").replace(/\p{M}/gu, "")
@@ -12,10 +12,19 @@ const spellingsOf = memoize((name: string): readonly string[] => {
 })
 
 /** Returns the students who might call themselves by this name, such as `wei`, `liwei` or `Wei Li, final`. */
-export function bearersOf(name: string, roster: Roster): readonly Student[] {
+function bearersOf(name: string, roster: Roster): readonly Student[] {
   const letters = lettersOf(wordsOf(name))
   const resembles = (each: Student): boolean => spellingsOf(each.student).includes(letters) || hasFullName(name, each)
   return [...new Set([...roster.named(name), ...roster.withWords(name), ...roster.students.filter(resembles)])]
+}
+
+/** Returns the students who might also hand in under a name. Any Wei might use `raft-wei`, but not `wei-0042`. */
+export function sharersOf(name: string, roster: Roster): readonly Student[] {
+  const partsOfNames = wordsOf(name).filter((word) => roster.withWords(word).length > 0)
+  const all = [...new Set([...bearersOf(name, roster), ...roster.withWords(partsOfNames.join(" "))])]
+
+  const singledOut = all.filter(({ id, email }) => [id, email].some((text) => text !== null && hasWords(name, text)))
+  return singledOut.length > 0 ? singledOut : all
 }
 
 /**
@@ -24,7 +33,7 @@ export function bearersOf(name: string, roster: Roster): readonly Student[] {
  */
 export function proposalFor(name: string, roster: Roster): Student | undefined {
   const [student, ...others] = new Set([...bearersOf(name, roster), ...roster.mentionedIn(name)])
-  if (!student || others.length > 0) return undefined
+  if (!student || others.length > 0 || sharersOf(name, roster).length > 1) return undefined
 
   // `Ben Marsh` is more likely missing from the roster than the student whose login is `ben`.
   if (isFullName(name) && !bearersOf(name, roster).includes(student)) return undefined

@@ -5,7 +5,7 @@
 import { memoize } from "../../../lib/memoize.ts"
 import { formatSome } from "../../../lib/text/style.ts"
 import { foldCase, formatPerson, hasMoodleId, isNamedByPlatform, type Person } from "../../people/person.ts"
-import { bearersOf } from "../../people/proposals.ts"
+import { sharersOf } from "../../people/proposals.ts"
 import type { Match, Roster, Student } from "../../people/roster.ts"
 import type { Facts, Membership } from "../facts/facts.ts"
 import { assumedStudent, isFormat1 } from "../facts/format-1.ts"
@@ -116,7 +116,7 @@ export class Authors {
     if (isMereName && match && isNamedByPlatform(author)) return undefined
 
     const { projects, students = [] } = this.aliases.meaningOf(alias, project) ?? {}
-    const isDecisive = !isMereName || !this.isShared(alias) || this.#bearersOf(alias).every((s) => students.includes(s))
+    const isDecisive = !isMereName || !this.isShared(alias) || this.#sharersOf(alias).every((s) => students.includes(s))
     if (isDecisive || !collection) return this.#studentsOfAlias(alias, upload)
 
     // Next week, the other student may use this name. So the answer is for one upload, which must be clear.
@@ -176,12 +176,12 @@ export class Authors {
     }
   }
 
-  readonly #bearersOf = memoize((name: string) => bearersOf(name, this.#roster))
+  readonly #sharersOf = memoize((name: string) => sharersOf(name, this.#roster))
 
   /** Whether several students might hand in under this name, as two who are both called Wei might under `wei`. */
   isShared(name: string): boolean {
     const isEvidence = this.#roster.identify({ student: name, id: null, email: null }, false) !== undefined
-    return !isEvidence && this.#bearersOf(name).length > 1
+    return !isEvidence && this.#sharersOf(name).length > 1
   }
 
   /** The students that an author in the facts stands for: see `Attribution`. */

@@ -1,6 +1,6 @@
 /** The uploads that are nobody's yet, and what to ask the instructor about each. */
 import { formatPerson } from "../../people/person.ts"
-import { bearersOf, proposalFor } from "../../people/proposals.ts"
+import { proposalFor, sharersOf } from "../../people/proposals.ts"
 import type { Roster, Student } from "../../people/roster.ts"
 import type { Attribution, Authors } from "./authors.ts"
 import type { GradedProject } from "./submissions.ts"
@@ -29,7 +29,7 @@ export function unclaimedIn(
 
     const isShared = authors.isShared(author.student) && formatPerson(author) === author.student
     const proposal = hasNamesake ? undefined : proposalFor(author.student, roster)
-    const candidates = proposal ? [proposal] : bearersOf(author.student, roster)
+    const candidates = proposal ? [proposal] : sharersOf(author.student, roster)
     return { ...attribution, alias: isShared ? name : formatPerson(author), proposal, candidates }
   })
 }

@@ -39,7 +39,9 @@ Jörg Müller,5,jm@example.edu,`
     ["raft-Quill-Dev-2", "Ada Quill"],
     ["okafor", "Tom Okafor"],
     ["mullerjorg", "Jörg Müller"],
+    ["tom@example.edu_1_handin", "Tom Berg"],
     ["tom", undefined],
+    ["raft-tom", undefined],
     ["tom_okafor_final", undefined],
     ["ben_okafor", undefined],
     ["project-4", undefined],
@@ -72,7 +74,7 @@ test("a name in the form of Canvas's, with one student's login and another's id,
   ).not.toContain(10)
 })
 
-describe.each(["Wei Li", "wei", "wei_li_final"])("an answer about %s, which two students share,", (name) => {
+describe.each(["Wei Li", "raft-wei", "wei_li_final"])("an answer about %s, which two students share,", (name) => {
   const roster = "name,id\nWei Li,1\nWei Li,2"
   const first = collection("2027-01-01", [entry("1", "3"), entry(name, "5")])
   const second = collection("2027-01-08", [entry(name, "10"), entry("2", "4")], { project: 5 })

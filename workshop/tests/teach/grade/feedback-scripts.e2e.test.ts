@@ -39,7 +39,7 @@ describe.skipIf(process.platform === "win32")("mail.sh", () => {
     expect(() => send("mail.sh", course, "--send")).toThrow(/pending.*Bo \(01\)/s)
 
     await course.collect(source)
-    expect(() => send("mail.sh", course, "--send")).toThrow('"Cy"')
+    expect(() => send("mail.sh", course, "--send")).toThrow('"Cy (3)" has no email')
 
     utimesSync(join(course.path, "out/pending.txt"), new Date(2020, 0), new Date(2020, 0))
     expect(() => send("mail.sh", course, "--send")).toThrow("course.yaml has changed")

@@ -1,9 +1,11 @@
 /** Compares what a suite's version depends on with what the bundler really reads. */
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { skeletonOf } from "../../../course/skeletons.ts"
 import { replicationStage, simulationStage, stages, testingStage } from "../../../course/stages.ts"
 import { root } from "../../../lib/root.ts"
 import { entries } from "../../../raft/loader/entry-points.ts"
+import { withoutComments } from "../../../lib/tokens.ts"
 import { importsOf } from "../../../teach/grade/settings/imported-code.ts"
 import { inputsOfSuite, loadedBy, preparesRun, runnerEntry } from "../../../teach/grade/settings/suite-inputs.ts"
 import { testFilesOf } from "../../../test-runner/bundle/bundle-suite.ts"
@@ -60,6 +62,14 @@ test("`loadedBy` lists every helper of a suite that can load a Raft or read a fi
   // These need the root only to say where servers run and keep their data.
   const readNothing = ["workshop/raft/cluster/local-cluster.ts", "workshop/raft/cluster/student-data.ts"]
   expect(helpers.filter(canLoad).toSorted()).toEqual([...Object.keys(loadedBy), ...readNothing].toSorted())
+})
+
+test("a skeleton is an input without its comments", () => {
+  const path = "projects/05-log-replication/index.ts"
+  const corrected = `// Read rule 3 first.\n${skeletonOf(path)} /** And then rule 4. */`
+
+  expect(inputsOfSuite(replicationStage).get(path)).toBe(withoutComments(corrected))
+  expect(withoutComments('const a = "// b"')).not.toBe(withoutComments('const a = "// c"'))
 })
 
 test.each([
