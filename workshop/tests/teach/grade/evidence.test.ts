@@ -81,12 +81,12 @@ interface Work {
 
 function workIn({ source, handIns }: Week, project: number, members: readonly Member[]): readonly Work[] {
   const all = members.flatMap((owner, i): readonly Work[] => {
-    const { naming, ...rest } = handIns[i] ?? {}
-    if (!naming) return []
+    const own = handIns[i]
+    if (!own) return []
 
+    const { naming, passing, hoursLate } = own
     const hasOwnName = members.every((other) => other === owner || fullNameOf(other) !== fullNameOf(owner))
     const isExact = naming === namings.id || naming === namings.address || (naming === fullNameOf && hasOwnName)
-    const { passing = 0, hoursLate = 0 } = rest
     const submission = `${passing} of ${owner.id} in ${project}`
     const isUnambiguous = isExact || source === "Canvas" || source === "Gradescope"
     return [{ owner, name: naming(owner), submission, passing, hoursLate, isUnambiguous }]
