@@ -91,8 +91,14 @@ function gradeChange({ verdict, why }: OwnChange, part: string, answer: string) 
     reviewNotes.push(`${part}) “${text}” cannot be read: expected unsafe, slow or harmless.`)
   }
 
-  const remark = { text: `${part}) ${isRight ? "Right: it" : "It"} is ${verdict}. ${why}` }
+  const remark = { isRight, text: `${part}) ${describeChoice(text, given, verdict)} ${why}` }
   return { isRight, remark, reviewNotes }
+}
+
+function describeChoice(written: string, given: string | undefined, verdict: string): string {
+  if (given === verdict) return `Right: it is ${verdict}.`
+  if (given !== undefined) return `Wrong: it is ${verdict}, and not ${given}.`
+  return `${written === "" ? "There is no answer" : `“${written}” cannot be read`}. It is ${verdict}.`
 }
 
 /**

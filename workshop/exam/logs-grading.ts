@@ -66,7 +66,7 @@ function gradeList(part: string, answer: string, { all, right, namesIn, describe
   const named = words.filter((word) => !/^(and|only|none|nobody|nothing)$/.test(word)).flatMap(namesIn)
   if (named.some((name) => !all.includes(name))) {
     const reviewNote = `${part}) “${answer.trim()}” cannot be read: expected some of ${formatList(all)}.`
-    return { points: 0, remarks: [{ text: reviewNote }], reviewNotes: [reviewNote] }
+    return { points: 0, remarks: [{ isRight: false, text: reviewNote }], reviewNotes: [reviewNote] }
   }
 
   const wrong = all.filter((name) => named.includes(name) !== right.includes(name))
@@ -79,7 +79,9 @@ function gradeList(part: string, answer: string, { all, right, namesIn, describe
 
   return {
     points,
-    remarks: [{ text: [`${part})`, ...doubts, verdict, ...wrong.map(describe)].join(" ") }],
+    remarks: [
+      { isRight: wrong.length === 0, text: [`${part})`, ...doubts, verdict, ...wrong.map(describe)].join(" ") },
+    ],
     reviewNotes: doubts.map((doubt) => `${part}) ${doubt} The key has ${formatList(right)}.`),
   }
 }

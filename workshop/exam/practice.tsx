@@ -1,8 +1,9 @@
 /**
  * The page on which a student practises with a sample exam paper. It is an HTML form that sends its answers in the
- * URL's query, so the page needs no script.
+ * URL's query, so the page works without a script.
  */
 import { PageTitle } from "../web/page-title.tsx"
+import { verdicts } from "./bank/changes/change.ts"
 import { gradeQuestion } from "./grading.ts"
 import { createPaperMaker, planExam, type ExamChoice } from "./exam-paper.ts"
 import { answerFieldsOf, pointsFor, type ExamAnswers, type ExamQuestion, type QuestionResult } from "./questions.ts"
@@ -68,11 +69,33 @@ interface PracticeQuestionProps {
   readonly rafts: ExamRafts
 }
 
+function Choice({ field, answer, label }: Readonly<Record<"field" | "answer" | "label", string>>) {
+  return (
+    <select name={field} aria-label={label}>
+      <option value="">Choose …</option>
+      {verdicts.map((verdict) => (
+        <option selected={verdict === answer}>{verdict}</option>
+      ))}
+    </select>
+  )
+}
+
+/** In a form, Enter presses the first button, which would show the answers of a question that is half done. */
+const enterMovesOn = `document.querySelector("form").addEventListener("keydown", (event) => {
+  if (event.key !== "Enter" || event.isComposing || !event.target.matches("input, select")) return
+  event.preventDefault()
+
+  const fields = [...event.currentTarget.querySelectorAll("input:not([type]), select, textarea, button")]
+  fields.find((field) => event.target.compareDocumentPosition(field) & Node.DOCUMENT_POSITION_FOLLOWING)?.focus()
+})`
+
 function PracticeQuestion({ question, number, answers, rafts }: PracticeQuestionProps) {
   function renderField(field: string, lines: number) {
     const answer = answers[field] ?? ""
     const label = `Answer to ${field}`
-    if (lines === 1) return <input name={field} value={answer} aria-label={label} autocomplete="off" />
+    if (question.kind === "changes") return <Choice field={field} answer={answer} label={label} />
+    if (lines === 1)
+      return <input name={field} value={answer} aria-label={label} autocomplete="off" enterkeyhint="next" />
 
     // A browser drops a line break at the start of a <textarea>. It gets one to drop, so that the answer keeps its own.
     const placeholder = question.kind === "break" ? exampleMoves : undefined
@@ -128,6 +151,7 @@ export function formatPractice(
           <PracticeQuestion question={question} number={i + 1} answers={answers} rafts={examRafts} />
         ))}
       </form>
+      <script dangerouslySetInnerHTML={{ __html: enterMovesOn }} />
       <p>
         <a href={`?seed=${number + 1}`}>Another paper</a>
       </p>

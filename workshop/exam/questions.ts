@@ -101,8 +101,8 @@ export type ExamAnswers = Readonly<Record<string, string>>
 export interface QuestionResult {
   /** `null` until a person has graded an explanation. */
   readonly points: number | null
-  /** The explanation of the points, for the student. A remark may be about one of the student's moves. */
-  readonly remarks: readonly { readonly move?: string; readonly text: string }[]
+  /** The explanation of the points, for the student. A remark may be about one move, or one part. */
+  readonly remarks: readonly { readonly move?: string; readonly isRight?: boolean; readonly text: string }[]
   /** Why a person should review the answer: it may have a slip of the pen, or two meanings. */
   readonly reviewNotes: readonly string[]
 }

@@ -200,8 +200,9 @@ export function Grading({ question, result: { points, remarks }, replay }: Gradi
   return (
     <div class={points === maxPoints ? "graded full" : "graded"}>
       <h3>{points === null ? "Not graded yet" : `${points} of ${maxPoints} points`}</h3>
-      {shown.map(({ move, text }) => (
+      {shown.map(({ move, isRight, text }) => (
         <p>
+          {isRight !== undefined && <b class={isRight ? "good" : "bad"}>{isRight ? "✔" : "✘"}</b>}
           {move !== undefined && <code>{move}</code>} {text}
         </p>
       ))}

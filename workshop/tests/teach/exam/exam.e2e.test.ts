@@ -289,7 +289,7 @@ describe("in a browser", () => {
         const submitAnswer = async (field: string, answer: string): Promise<string> => {
           const question = page.locator(`#q${field.charAt(0)}`)
           await page.getByLabel(`Answer to ${field}`, { exact: true }).fill(answer)
-          await question.locator("button").click()
+          await Promise.all([page.waitForEvent("load"), question.locator("button").click()])
           return await question.locator(".graded").innerText()
         }
 
@@ -306,6 +306,17 @@ describe("in a browser", () => {
 
         await page.locator("#q1 .replay label").last().click()
         await shown.locator(".violated").first().waitFor()
+
+        await page.getByLabel("Answer to 2a").fill("n1")
+        await page.keyboard.press("Enter")
+        expect(await page.evaluate("document.activeElement.name")).toBe("2b")
+
+        const [, , , rightChoice = "", nextChoice] = questions.flatMap(rightAnswers)
+        await page.getByLabel("Answer to 3a").selectOption(rightChoice)
+        await page.getByLabel("Answer to 3b").selectOption(nextChoice === "slow" ? "unsafe" : "slow")
+        await page.locator("#q3 button").click()
+        expect(await page.locator("#q3 .graded").innerText()).toMatch(/✔ a\) Right[^]*✘ b\) Wrong[^]*✘ c\) There is no/)
+        expect(await page.getByLabel("Answer to 3a").inputValue()).toBe(rightChoice)
 
         expect(await submitAnswer("2a", "none")).toMatch(/0 of 6[^]*\bn\d\b/)
         expect(await page.locator("#q1 .graded").innerText()).toContain("8 of 8")
