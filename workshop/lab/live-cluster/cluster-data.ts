@@ -24,6 +24,13 @@ export interface ServerData {
   readonly lastLines: readonly string[]
 }
 
+/** A command that the reader has typed, with its reply. */
+export interface Exchange {
+  readonly line: string
+  /** `null` while it is awaited. */
+  readonly answer: string | null
+}
+
 /** The data for the live cluster page. All of it is sent several times a second. */
 export interface ClusterData {
   /** The label that says whose servers are running. */
@@ -37,6 +44,8 @@ export interface ClusterData {
   readonly answered: number
   /** How many of those replies have been checked for linearizability. */
   readonly checked: number
+  /** The latest of the reader's own commands, the newest first. */
+  readonly exchanges: readonly Exchange[]
   /** `working`: clients are running. `checking`: they have stopped. Any other value is the result. */
   readonly end: "working" | "checking" | "passed" | { readonly violation: string }
 }

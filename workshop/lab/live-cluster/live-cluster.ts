@@ -17,6 +17,7 @@ import {
   historyLength,
   type ClusterCommand,
   type ClusterData,
+  type Exchange,
   type ServerData,
   type Period,
 } from "./cluster-data.ts"
@@ -38,6 +39,11 @@ const pause = 200
 
 /** How many lines of a stopped server's output the page shows. */
 const outputLines = 4
+
+const maxExchanges = 5
+
+/** The clients' keys are apart from the reader's, whose writes would otherwise look like lost ones. */
+const keyPrefix = "clients:"
 
 export interface ServerProgram {
   /** The command that starts a server. */
@@ -63,7 +69,11 @@ export async function serveCluster(
   const { connectCluster } = await loadClient(referenceSource)
   const live = new LiveCluster(after, cluster, connectCluster)
 
-  const handle = (body: unknown): Promise<string> => live.execute(clusterCommand.parse(body))
+  const handle = (body: unknown): Promise<null> => {
+    live.execute(clusterCommand.parse(body))
+    return Promise.resolve(null)
+  }
+
   const files = await pageFiles(page, {})
   const { address, broadcast } = await serve(after, { listenOptions, files, handle })
 
@@ -89,6 +99,7 @@ class LiveCluster {
   readonly #isolated = new Set<string>()
   readonly #periods = new Map<string, readonly Period[]>()
   #waits: ClusterData["waits"] = []
+  #exchanges: readonly Exchange[] = []
   #end: ClusterData["end"] = "working"
 
   constructor(after: After, cluster: LocalCluster, connect: Connect) {
@@ -97,7 +108,7 @@ class LiveCluster {
     this.#client = connect({ addresses, timeoutMs: Infinity }) // the cluster may be healed much later
     after(() => this.#client.close())
 
-    this.#load = new LoadGenerator(after, { connect, addresses, pause, timeoutMs: Infinity })
+    this.#load = new LoadGenerator(after, { connect, addresses, pause, keyPrefix, timeoutMs: Infinity })
     void this.#checkUntilStopped()
   }
 
@@ -130,7 +141,7 @@ class LiveCluster {
     const recentWaits = this.#waits.filter(({ at }) => at > now - historyLength)
     this.#waits = [...recentWaits, { at: now, times }]
 
-    return { now, servers, waits: this.#waits, answered, checked, end: this.#end }
+    return { now, servers, waits: this.#waits, answered, checked, exchanges: this.#exchanges, end: this.#end }
   }
 
   #dataOf({ id, port, health, status }: ServerState, now: number): ServerData {
@@ -157,8 +168,11 @@ class LiveCluster {
     return recent
   }
 
-  /** @returns the text to show on the page */
-  async execute({ command, argument }: ClusterCommand): Promise<string> {
+  /**
+   * Never waits for the cluster. A browser opens only six connections to a host, so a few requests that wait for a
+   * majority would block the one that heals it.
+   */
+  execute({ command, argument }: ClusterCommand): void {
     switch (command) {
       case "kill":
       case "pause":
@@ -183,17 +197,28 @@ class LiveCluster {
         if (this.#end === "passed") void this.#checkUntilStopped(this.#load.resume())
         break
       case "send":
-        return await this.#sendCommand(argument)
+        void this.#exchange(argument)
+        break
     }
 
     this.#cluster.isolate([...this.#isolated])
-    return ""
+  }
+
+  async #exchange(line: string): Promise<void> {
+    const awaited = { line, answer: null }
+    this.#exchanges = [awaited, ...this.#exchanges].slice(0, maxExchanges)
+
+    const answer = await this.#sendCommand(line)
+    this.#exchanges = this.#exchanges.map((exchange) => (exchange === awaited ? { line, answer } : exchange))
   }
 
   async #sendCommand(line: string): Promise<string> {
     // The client takes and returns strings with one character for each byte.
     const words = line.match(/\S+/g)?.map((word) => Buffer.from(word).toString("latin1"))
     if (!words) return "Type a command, such as SET x 1."
+    if (words.some((word) => word.includes(keyPrefix))) {
+      return `was not sent: the keys that begin with "${keyPrefix}" are those of the four clients.`
+    }
 
     const start = this.#now()
     const answer = await this.#client.command(...words).catch((error: unknown) => ({ value: String(error) }))

@@ -15,6 +15,8 @@ interface Options {
   /** The average time between a reply and the client's next request, in milliseconds. */
   readonly pause: number
   readonly seed?: number
+  /** The beginning of every key, if somebody else uses the store too. */
+  readonly keyPrefix?: string
   /** The timeout for the reads that `check` performs, in milliseconds. Default: one minute. */
   readonly timeoutMs?: number
 }
@@ -57,7 +59,8 @@ export class LoadGenerator {
   readonly #randoms: readonly Random[]
   /** Resolves when all clients have left their loops. */
   #running: Promise<unknown>
-  #epoch = newEpoch(1)
+  readonly #keyPrefix: string
+  #epoch: Epoch
   #epochs = 1
   #isOver = false
   #isClosed = false
@@ -67,9 +70,11 @@ export class LoadGenerator {
   readonly #counts = new Set<number>()
   #largestCount = 0
 
-  constructor(after: After, { connect, addresses, pause, seed = 0, timeoutMs }: Options) {
+  constructor(after: After, { connect, addresses, pause, seed = 0, keyPrefix = "", timeoutMs }: Options) {
     this.pause = pause
     this.#timeoutMs = timeoutMs
+    this.#keyPrefix = keyPrefix
+    this.#epoch = newEpoch(1, keyPrefix)
 
     this.#clients = sessions.map((once, i) => {
       const rotated = [...addresses.slice(i), ...addresses.slice(0, i)] // each client tries another server first
@@ -150,7 +155,7 @@ export class LoadGenerator {
   async check(): Promise<void> {
     const { answered } = this
     const { keys, history } = this.#epoch
-    this.#epoch = newEpoch(++this.#epochs)
+    this.#epoch = newEpoch(++this.#epochs, this.#keyPrefix)
     await Promise.all(this.#requests)
 
     for (const key of keys) {
@@ -171,7 +176,7 @@ export class LoadGenerator {
 
   async #checkCounter(): Promise<void> {
     const least = this.#largestCount
-    const value = Number((await this.#read(counter)) ?? 0)
+    const value = Number((await this.#read(this.#keyPrefix + counter)) ?? 0)
 
     const counted = `the counter is ${value}`
     if (value < least) throw new ClusterViolation(`${counted}, but an INCR returned ${least}: some INCRs were lost`)
@@ -211,7 +216,7 @@ export class LoadGenerator {
 
   async #increment(client: Client): Promise<void> {
     this.#incrementsSent++
-    const reply = await this.#request(client, "INCR", counter)
+    const reply = await this.#request(client, "INCR", this.#keyPrefix + counter)
     if (!reply) return
 
     const count = integerOf(reply)
@@ -248,8 +253,8 @@ export class LoadGenerator {
   }
 }
 
-function newEpoch(epoch: number): Epoch {
-  return { keys: ["a", "b"].map((letter) => `${letter}${epoch}`), history: [], seen: new Map() }
+function newEpoch(epoch: number, keyPrefix: string): Epoch {
+  return { keys: ["a", "b"].map((letter) => `${keyPrefix}${letter}${epoch}`), history: [], seen: new Map() }
 }
 
 /**

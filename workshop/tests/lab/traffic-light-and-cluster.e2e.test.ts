@@ -67,17 +67,19 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
   await page.getByText(/\d\d answers/).waitFor()
   await page.getByRole("img", { name: /, leader, .*entry \d+, #\d+, term [1-9]/ }).waitFor()
 
+  async function sendCommand(line: string): Promise<void> {
+    await page.getByLabel("A command").fill(line)
+    await page.getByRole("button", { name: "Send", exact: true }).click()
+  }
+
+  // The reader's own writes are no lost ones.
+  await sendCommand("SET total 5")
+  await page.getByText(/^SET total 5 OK after/).waitFor()
   await page.getByRole("button", { name: "stop the clients" }).click()
   await page.locator(".note", { hasText: "linearizable" }).waitFor()
   expect(await page.locator("#board .text-row").innerText()).not.toMatch(checkedSoFar)
   await page.getByRole("button", { name: "Start the clients again" }).click()
   await page.getByText(checkedSoFar).waitFor()
-
-  const waiting = page.getByText(/^INCR x .*waiting/)
-  await page.route("**/api", (route) => waiting.waitFor().then(() => route.continue()), { times: 1 })
-  await page.getByLabel("A command").fill("INCR x")
-  await page.getByRole("button", { name: "Send", exact: true }).click()
-  await page.getByText(/^INCR x 1 after/).waitFor()
 
   // The button that takes the place of the one with the focus must not get the next Enter.
   await page.locator("#server-n1").click()
@@ -91,6 +93,12 @@ browserTest("the live cluster: clients detect the data loss when buggy servers a
     await page.getByRole("button", { name: `Kill ${id}` }).click()
     await page.getByRole("img", { name: `${id}, killed` }).waitFor()
   }
+
+  // More commands wait than a browser has connections, and the page still loads.
+  for (let n = 1; n <= 7; n++) await sendCommand(`INCR x${n}`)
+  await page.getByText(/^INCR x7 is waiting/).waitFor()
+  await page.reload()
+  await page.getByText(/^INCR x7 is waiting/).waitFor()
 
   expect(await page.locator("#history").innerText()).toMatch(/\d+ s ago\s+now\s+leader/)
   expect(await accessibilityProblems(page)).toEqual([])

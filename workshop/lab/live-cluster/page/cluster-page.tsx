@@ -11,8 +11,8 @@ import { Frame } from "../../../web/page/frame.tsx"
 import type { ClusterCommand, ClusterData, ServerData } from "../cluster-data.ts"
 import { History } from "./cluster-timeline.tsx"
 
-/** Sends a command to the backend, and returns its answer. If that fails, it shows why and returns `null`. */
-type Send = (command: ClusterCommand) => Promise<string | null>
+/** Sends a command to the backend, whose effect comes with the next data. If that fails, it shows why. */
+type Send = (command: ClusterCommand) => Promise<void>
 
 function ClusterPage() {
   const [cluster, setCluster] = useState<ClusterData | null>(null)
@@ -34,10 +34,9 @@ function ClusterPage() {
   const send: Send = async (command) => {
     setMessage(null)
     try {
-      return String(await post(command))
+      await post(command)
     } catch (error) {
       setMessage(messageOf(error))
-      return null
     }
   }
 
@@ -54,7 +53,7 @@ function ClusterPage() {
       narration={<Summary cluster={cluster} />}
     >
       <History cluster={cluster} />
-      <CommandForm send={send} />
+      <CommandForm cluster={cluster} send={send} />
     </Frame>
   )
 }
@@ -204,35 +203,19 @@ function CommandButton({ command, argument = "", label, send }: CommandButtonPro
   return <button onClick={() => void send({ command, argument })}>{label}</button>
 }
 
-/** A command that the reader has typed, with its reply. */
-interface Exchange {
-  readonly line: string
-  readonly answer: string
-}
-
-const maxExchanges = 5
-
-function CommandForm({ send }: SendProps) {
+function CommandForm({ cluster: { exchanges }, send }: ClusterProps & SendProps) {
   const input = useRef<HTMLInputElement>(null)
-  const [exchanges, setExchanges] = useState<readonly Exchange[]>([]) // the newest first
 
-  async function submit(event: TargetedSubmitEvent<HTMLFormElement>): Promise<void> {
+  function submit(event: TargetedSubmitEvent<HTMLFormElement>): void {
     event.preventDefault()
-    const line = input.current?.value ?? ""
     input.current?.select()
-
-    // Without a majority, the reply comes only when the cluster has been healed.
-    const pending = { line, answer: "is waiting for a reply …" }
-    setExchanges((earlier) => [pending, ...earlier].slice(0, maxExchanges))
-
-    const answer = (await send({ command: "send", argument: line })) ?? "got no reply"
-    setExchanges((all) => all.map((exchange) => (exchange === pending ? { line, answer } : exchange)))
+    void send({ command: "send", argument: input.current?.value ?? "" })
   }
 
   return (
     <section>
       <h2>Try a command</h2>
-      <form onSubmit={(event) => void submit(event)}>
+      <form onSubmit={submit}>
         <input
           ref={input}
           id="command"
@@ -246,7 +229,7 @@ function CommandForm({ send }: SendProps) {
       <ul id="answers">
         {exchanges.map(({ line, answer }, i) => (
           <li key={i}>
-            <code>{line}</code> {answer}
+            <code>{line}</code> {answer ?? "is waiting for a reply …"}
           </li>
         ))}
       </ul>
