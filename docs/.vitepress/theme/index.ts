@@ -1,6 +1,6 @@
-import { inBrowser, onContentUpdated, type EnhanceAppContext, type Theme } from "vitepress"
+import { inBrowser, onContentUpdated, withBase, type EnhanceAppContext, type Theme } from "vitepress"
 import DefaultTheme from "vitepress/theme"
-import { restoreBookmark, saveBookmarkBeforeLab } from "../../../workshop/book/page/bookmark.ts"
+import { keepBookmark, restoreBookmark } from "../../../workshop/book/page/bookmark.ts"
 import { showCurrentSection } from "../../../workshop/book/page/current-section.ts"
 import { enablePlayers } from "../../../workshop/book/page/player.ts"
 import { surroundingEditor } from "../../../workshop/web/page/editor-frame.ts"
@@ -14,7 +14,7 @@ import "./front-page.css"
 
 if (inBrowser) {
   enablePlayers()
-  saveBookmarkBeforeLab()
+  keepBookmark(() => withBase("/"))
   addEventListener("scroll", showCurrentSection)
 }
 

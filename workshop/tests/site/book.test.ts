@@ -334,6 +334,15 @@ browserTest("the front page has its game, and a search that takes questions and 
   expect(await firstResults("why can't a leader commit entries from previous terms", 2)).toContain("projects/06")
   await page.locator("a.result .excerpt", { hasText: "current term" }).first().waitFor()
 
+  for (const [query, answer] of Object.entries({
+    "where do I download the course": "docs/learn/#install-node-js",
+    "how do i submit my homework": "in-a-course.html#what-you-hand-in",
+    "npm start fails": "docs/learn/#if-the-setup-does-not-work",
+    "export grades to Canvas": "docs/teach/",
+  })) {
+    expect(await firstResults(query, 2), query).toContain(answer)
+  }
+
   expect(await firstResults("what happens if two candidates tie", 1)).toContain("#split-vote")
   expect(await firstResults("Figure 2", 1)).toContain("#figure-2")
 
