@@ -56,10 +56,7 @@ group("10c", "The journal", { timeFactor: 3 }, () => {
       const lines = linesOf(textAfter(saveOfAllFields + 1))
       for (const at of [0, lines.length - 3, lines.length - 1]) {
         const line = lines[at] ?? ""
-        const broken = ["#".repeat(12) + line.slice(12), line.slice(0, line.length / 2), "\0".repeat(line.length), ""]
-        const padded = tryParseJson(line) === undefined ? [] : [`\0${line}`, `${line}\0`, line + line]
-
-        for (const other of [...broken, ...padded, "null", "true", '"text"', "[true]", '{"other":true}']) {
+        for (const other of notInFormat(line, lines)) {
           for (const torn of ["", line.slice(0, 5)]) {
             const ending = torn === "" ? "" : "; a torn line is at the end"
             const scenario = `line ${at + 1} of ${lines.length} is replaced by ${show(other)}${ending}`
@@ -135,6 +132,19 @@ const textOn = (disk: Disk): string => Buffer.from(disk.files.get(fileName) ?? [
 const textAfter = (count: number): string => textOn(crashes.disk(crashes.filesAfter(count)))
 const linesOf = (text: string): readonly string[] => text.split("\n").slice(0, -1)
 const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("")
+
+/** Returns texts to put in the place of `line`, none of which is a line of the format that `lines` are in. */
+function notInFormat(line: string, lines: readonly string[]): readonly string[] {
+  const overwritten = ["#".repeat(12) + line.slice(12), "\0".repeat(line.length)]
+  const foreign = ["", "null", "true", '"text"', "[true]", '{"other":true}']
+
+  // In plain text, such as `vote left`, a line that is shorter or longer may be just as valid.
+  const isJsonStructure = tryParseJson(line) instanceof Object
+  const resized = isJsonStructure ? [line.slice(0, line.length / 2), `\0${line}`, `${line}\0`, line + line] : []
+
+  // A format may end a save with an empty line, or give `null` a line of its own.
+  return [...overwritten, ...resized, ...foreign].filter((text) => !lines.includes(text))
+}
 
 interface LineRange {
   readonly first: number

@@ -226,8 +226,8 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
       await assertRefused("n1's journal is an empty file")
 
       await startAndClose(after, options)
-      writeFileSync(journal, readFileSync(journal).subarray(0, 3))
-      await assertRefused("n1's journal is truncated to three bytes, so nothing is left of it")
+      writeFileSync(journal, readFileSync(journal).subarray(0, 1))
+      await assertRefused("n1's journal is truncated to one byte, so nothing is left of it")
     },
   )
 
@@ -300,9 +300,9 @@ group("10e", "The engine, and whole servers", { timeFactor: 4 }, () => {
     assertEqual(reports(), 2, `its journal ends after one byte of a save: ${mentions}`)
 
     const journal = join(options.data, "n1.journal")
-    writeFileSync(journal, readFileSync(journal).subarray(0, 3))
+    writeFileSync(journal, readFileSync(journal).subarray(0, 1))
     await startOneServer(after, options)
-    assertEqual(reports(), 3, `a new server's journal has only three bytes of its first save: ${mentions}`)
+    assertEqual(reports(), 3, `a new server's journal has only one byte of its first save: ${mentions}`)
 
     const disk = new Disk()
     const change = both(newTerm(1), append("Zoë ☃"))

@@ -184,10 +184,11 @@ group("11a", "The disk", { timeFactor: 3 }, () => {
   )
 
   test("11a.37", "a torn save is discarded with `truncate`", { rules: [7] }, () => {
-    for (const { saveNumber, files, name, bytes, length } of crashes.appendedFiles([3])) {
-      if (bytes.length === length) continue
+    for (const { saveNumber, files, name, bytes, length } of crashes.tearableFiles([3])) {
+      const torn = bytes.subarray(0, length + 3)
+      if (torn.length === bytes.length) continue
 
-      const folder = new Disk(withFile(files, name, bytes.subarray(0, length + 3))).open()
+      const folder = new Disk(withFile(files, name, torn)).open()
       const truncated: string[] = []
       const storage = openFrom({
         ...folder,

@@ -4,13 +4,16 @@ import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs"
 import { createConnection } from "node:net"
 import { join } from "node:path"
 import { awaiting, test, group, assertTrue, assertEqual, assertRejects, show, type After } from "#suite"
+import type { Folder } from "../../../projects/10-the-system/contract.ts"
 import { fullCodec } from "../../../projects/11-the-rest-of-raft/given/internal/server/codec.ts"
 import { readIdentity } from "../../../projects/11-the-rest-of-raft/given/internal/members/identity.ts"
 import { logEndName } from "../../../projects/11-the-rest-of-raft/given/internal/folder/log-end.ts"
 import type { FullServerOptions } from "../../../projects/11-the-rest-of-raft/contract.ts"
 import { askStatus, type Status } from "../../../workshop/raft/cluster/status.ts"
+import type { Files } from "../../support/disk/disk.ts"
 import { frame } from "../../support/sockets/peers.ts"
 import { freeAddresses, TestCluster, pollFor, pollUntil } from "../../support/real-cluster/cluster.ts"
+import { startsWith } from "../support/disk/damaged-files.ts"
 import { startLoad, changeMembers, repeatCommand } from "../support/together/operator.ts"
 import { project } from "../support/project.ts"
 
@@ -250,26 +253,41 @@ group("11i", "Everything at once", { timeFactor: 4, expensive: true }, () => {
     await set("1")
     const files = project.openFolder(join(cluster.data, "n1"))
     after(() => files.close())
-    const sizes = new Map(files.list().map((name) => [name, files.read(name).length]))
+    const beforeSave = new Map(files.list().map((name) => [name, files.read(name)]))
     await set("2")
 
     await cluster.stop("n1")
     rmSync(join(cluster.data, "n1", logEndName)) // only a clean stop leaves this file, so it now looks like a crash
-    // Keep only the first three bytes of what was written after the first SET.
-    for (const [name, size] of sizes) {
-      if (files.list().includes(name) && files.read(name).length > size + 3) files.truncate(name, size + 3)
-    }
+    const isTorn = tearSave(files, beforeSave)
 
     await cluster.start("n1")
     await cluster.leader()
-    const output = lines.filter((line) => line.includes("dropped"))
-    assertTrue(output.length > 0, {
+    // A storage that writes a new file for each save has nothing to drop, and only has to start.
+    assertTrue(!isTorn || lines.some((line) => line.includes("dropped")), {
       scenario: "a server starts with three bytes of its last save",
       expected: "a line with `dropped`",
       got: show(lines),
     })
   })
 })
+
+/**
+ * Puts a folder back as it was before a save, except for the first three bytes that the save has appended to a file.
+ * @returns whether there is such a file
+ */
+function tearSave(folder: Folder, before: Files): boolean {
+  const after = new Map(folder.list().map((name) => [name, folder.read(name)]))
+  for (const name of after.keys()) folder.remove(name)
+
+  let isTorn = false
+  for (const [name, old] of before) {
+    const bytes = after.get(name) ?? old
+    const canBeTorn = startsWith(bytes, old) && bytes.length > old.length + 3
+    folder.write(name, canBeTorn ? bytes.subarray(0, old.length + 3) : old)
+    isTorn ||= canBeTorn
+  }
+  return isTorn
+}
 
 /** Sends `bytes` to a port and waits until the server closes the connection. */
 async function sendBytes(port: number, bytes: Uint8Array): Promise<void> {

@@ -126,6 +126,21 @@ export class Crashes<S extends TermAndVote> {
     }
   }
 
+  /**
+   * Like `appendedFiles`, but only for files that have grown, and `files` is the folder just after the appending. Only
+   * then can the new bytes be torn: the store may go on to fsync them, and to record that in another file.
+   */
+  *tearableFiles(saveNumbers: readonly number[]) {
+    for (const appended of this.appendedFiles(saveNumbers)) {
+      const { before, after, saveNumber, name, bytes, length } = appended
+      if (bytes.length === length) continue
+
+      const stops = [...this.#stopBeforeEachChange(this.filesAfter(saveNumber - 1), this.saveOn(before, after))]
+      const justAppended = stops.find(({ disk }) => disk.files.get(name)?.length === bytes.length)
+      yield { ...appended, files: justAppended?.disk.files ?? appended.files }
+    }
+  }
+
   // ---- Scenarios. ----
 
   /** One process saves all states. After each save, it is killed, or the power fails. */
@@ -191,7 +206,7 @@ export class Crashes<S extends TermAndVote> {
   /** Each of the given saves is truncated at every byte. */
   truncateAtEveryByte(saveNumbers: readonly number[]): void {
     const endings = this.#store.crashEffects.zeros ? ["nothing", "zeros"] : ["nothing"]
-    for (const { before, after, saveNumber, files, name, bytes, length } of this.appendedFiles(saveNumbers)) {
+    for (const { before, after, saveNumber, files, name, bytes, length } of this.tearableFiles(saveNumbers)) {
       for (let size = length; size < bytes.length; size++) {
         for (const rest of endings) {
           const left = rest === "zeros" ? Uint8Array.from(bytes).fill(0, size) : bytes.subarray(0, size)

@@ -58,6 +58,9 @@ const edgeCaseValues: NamesAndNumbers = {
   base: 1e10 - 6,
 }
 
+/** Rule 32 leaves the numbers of rounds to the student, who may put the term into them. That needs a modest term. */
+const edgeCaseValuesWithReads: NamesAndNumbers = { ...edgeCaseValues, term: simpleValues.term }
+
 const externalSnapshotData = (id: ServerId, index: Index, term: Term, length: number): string =>
   uniqueText(`${id} up to ${index}/${term}`, length)
 
@@ -320,7 +323,8 @@ export function runRandomWalks({
   const moves = fc.noBias(fc.array(seed, { maxLength: 100, size: "max" }))
   // fast-check shrinks towards the first value, so a failure is reported with the simple names if it happens with them
   // too.
-  const valueChoices = fc.noBias(fc.constantFrom(simpleValues, edgeCaseValues, edgeCaseValues, edgeCaseValues))
+  const edgeCases = chapters.includes("reads") ? edgeCaseValuesWithReads : edgeCaseValues
+  const valueChoices = fc.noBias(fc.constantFrom(simpleValues, edgeCases, edgeCases, edgeCases))
   const leaseText = lease === null ? "" : ` and a lease of ${lease} ms`
 
   forAll(
