@@ -8,13 +8,17 @@ import { sometimesNames, stateProperty } from "../support/protocols/toy-properti
 import { affectedServer, project } from "./support/project.ts"
 import { referenceRaft } from "../support/protocols/rafts.ts"
 import { canonicalJson } from "./support/format.ts"
-import { watchedFigure8 } from "./support/figure-8.ts"
+import { figure8, watchedFigure8 } from "./support/figure-8.ts"
 import { count } from "../../workshop/lib/text/style.ts"
-import { assertFinds, planted, assertReplayable, searchToLastTransition } from "./support/searches.ts"
-
-// A subset of the planted bugs, for a test that would otherwise be slow.
-const rareBugIds = ["log-truncate-always", "candidate-same-term", "count-old-votes"]
-const frequentBugs = planted.filter(({ id, servers }) => servers === 3 && !rareBugIds.includes(id))
+import {
+  assertFinds,
+  assertFindsBug,
+  assertGenuine,
+  formatOptions,
+  planted,
+  assertReplayable,
+  searchToLastTransition,
+} from "./support/searches.ts"
 
 /**
  * A property that is broken once entries have been committed in two terms. Used to test whether the fuzzer gets that
@@ -121,41 +125,34 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
     },
   )
 
-  // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
-  // interrupted and restarted.
   test(
     "8d.5",
     "a failing schedule can be replayed and ends with the violation",
-    { rules: [21, 25, 26], timeFactor: 40 },
+    { rules: [21, 25], timeFactor: 40 },
     () => {
       assertCommitsInTwoTerms(3)
 
-      for (const { what, raft, servers } of frequentBugs) {
-        const { found, scenario } = assertFinds(what, {
-          raft,
-          servers,
-          seed: 300,
-          schedules: 10_000,
-          properties: figure3,
-        })
+      // Only 8d.7 waits for a bug that is hard to find, and reports it if it is missed.
+      for (const { what, raft, servers } of planted) {
+        const options = { raft, servers, seed: 300, schedules: 100, properties: figure3 }
+        const { found } = project.search(options)
+        if (!found) continue
+
+        const scenario = `${what}\n${formatOptions(options)}`
+        assertGenuine(found, options, scenario)
         assertReplayable(raft, found, scenario)
       }
     },
   )
 
+  // A search that finds nothing takes several seconds. On a busy machine, a shorter time limit would cause it to be
+  // interrupted and restarted.
   test(
     "8d.6",
     "Figure 8 is found within 20,000 schedules (3 servers)",
     { rules: [26], timeFactor: 40, points: 3 },
     () => {
-      const description = "planted bug: commits an entry from an older term by counting replicas (Figure 8)"
-      const { searched } = assertFinds(description, {
-        ...watchedFigure8(),
-        servers: 3,
-        seed: 1,
-        schedules: 20_000,
-        properties: figure3,
-      })
+      const searched = assertFindsBug({ ...figure8, ...watchedFigure8() }, { seed: 1, schedules: 20_000 })
 
       remark(
         `Your search needed ${count(searched.schedules, "schedule")} to find Figure 8. ` +
@@ -166,14 +163,12 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
 
   test(
     "8d.7",
-    "bugs are found within 10,000 schedules",
+    "each of sixteen other bugs is found within 10,000 schedules",
     { rules: [25, 26], expensive: true, timeFactor: 40, points: 2 },
     () => {
       assertCommitsInTwoTerms(3)
 
-      for (const { what, servers, raft } of planted) {
-        assertFinds(what, { raft, servers, seed: 12, schedules: 10_000, properties: figure3 })
-      }
+      for (const bug of planted) assertFindsBug(bug, { seed: 12, schedules: 10_000 })
     },
   )
 

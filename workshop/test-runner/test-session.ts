@@ -10,7 +10,7 @@ import { readSpec } from "../course/spec.ts"
 import type { Stage } from "../course/stages.ts"
 import { UsageError } from "../lib/usage-error.ts"
 import type { TestInfo, RecordingRequest, RunSettings, TestConfig } from "./suite/protocol.ts"
-import { captureTestedVersion, savedResult, saveResult } from "./progress/saved-results.ts"
+import { captureTestedVersion, knownFailures, savedResult, saveResult } from "./progress/saved-results.ts"
 import { findSubject, codeSourceFor, type CodeSource, type Subject } from "./compile/code-source.ts"
 import type { CodeOwner } from "../course/whose.ts"
 import { byId, doesNotLoad, whatIsNext, type NextAction, type SuiteOutcome } from "./run/outcome.ts"
@@ -177,6 +177,8 @@ export class TestSession {
     const tested = captureTestedVersion(stage, on, source)
     const { isSlow } = profileFor(stage, subject.sourceRoot)
     const config = this.#configFor(selection)
+    // With a single seed, tests are less thorough than usual, so the result is not saved.
+    const isSaved = subject.name === "mine" && seed === null && isTrial !== true
 
     const select = (all: readonly TestInfo[]): readonly TestInfo[] => {
       this.#allTests = all
@@ -190,6 +192,7 @@ export class TestSession {
       select,
       ...studentOptions,
       skipsLaterSteps,
+      knownFailures: isSaved && inspect !== true ? knownFailures(stage, tested) : {},
       keepsQuickTogether: stage.kind === "raft" && !isSlow, // these take less time than starting a process
       measuresCoverage: recording !== undefined, // the lab needs probes, and its result is not saved
       config,
@@ -207,8 +210,7 @@ export class TestSession {
       if (captureTestedVersion(stage, on, source).fingerprint === tested.fingerprint) outcome = examined
     }
 
-    // With a single seed, tests are less thorough than usual, so the result is not saved.
-    if (subject.name !== "mine" || seed !== null || isTrial === true) return outcome
+    if (!isSaved) return outcome
 
     const next = this.whatIsNext(outcome, only)
     const location = next.kind === "fix" ? locationToFix(outcome, next.test) : undefined

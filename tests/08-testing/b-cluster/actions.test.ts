@@ -3,7 +3,7 @@
  * cluster. `../support/assert-act.ts` explains `assertAct`.
  */
 import { test, deepFreeze, forSeeds, group, assertTrue, assertMatches, assertThrows, assertEqual, show } from "#suite"
-import type { Action, Raft, World } from "../../../projects/08-testing/contract.ts"
+import type { Acted, Action, Raft, World } from "../../../projects/08-testing/contract.ts"
 import { candidate, leader, logOf, requestVote, server, servers, vote } from "../../support/raft/build.ts"
 import { formatNode } from "../../support/raft/format.ts"
 import { actOrFail, assertAct, formatWorld, worldOf } from "../support/assert-act.ts"
@@ -40,6 +40,16 @@ function withImpossibleActions(actions: readonly Action[]): readonly Action[] {
   return padded
 }
 
+/** Compares what `act` returns with what the reference solution returns. */
+function assertActsAs(raft: Raft, before: World, action: Action, expected: Acted): void {
+  const { world, transition } = actOrFail(raft, before, action)
+  const scenario = `${formatWorld(before)}\n${formatAction(action)}`
+  assertMatches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
+  assertEqual(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
+  assertMatches(world.history, expected.world.history, `${scenario}: the history`)
+  assertMatches(transition, expected.transition, `${scenario}: the transition`)
+}
+
 /** Compares `act` and `replay` with the reference solution, on one random schedule. */
 function compareWithReference(seed: number): void {
   const raft = seed % 2 === 0 ? referenceRaft : ownStructure
@@ -50,13 +60,7 @@ function compareWithReference(seed: number): void {
   for (const { before, action, ...expected } of randomSteps(raft, { servers, seed, length: 120 })) {
     actions.push(action)
     end = expected.world
-
-    const { world, transition } = actOrFail(raft, before, action)
-    const scenario = `${formatWorld(before)}\n${formatAction(action)}`
-    assertMatches(world.nodes, expected.world.nodes, `${scenario}: the servers`)
-    assertEqual(partsOf(world).inFlight, partsOf(expected.world).inFlight, `${scenario}: what is in flight`)
-    assertMatches(world.history, expected.world.history, `${scenario}: the history`)
-    assertMatches(transition, expected.transition, `${scenario}: the transition`)
+    assertActsAs(raft, before, action, expected)
   }
 
   const { schedule, world } = project.replay(raft, { servers, actions: withImpossibleActions(actions) })
@@ -508,4 +512,24 @@ group("8b", "The cluster", () => {
   test("8b.21", title, { rules: [14, 15, 16, 19], timeFactor: 6 }, () =>
     forSeeds({ first: 820, count: 6 }, compareWithReference),
   )
+
+  test("8b.22", "no action, not even a crash, loses what the history has recorded", { rules: [14, 15, 16] }, () => {
+    // Only the history knows of term 1's leader, and only n1 has committed and applied the second entry.
+    const log = logOf(1, 2)
+    const nodes = [
+      leader("n1", { currentTerm: 2, log, commitIndex: 2, lastApplied: 2 }),
+      server("n2", { currentTerm: 2, votedFor: "n1", leader: "n1", log, commitIndex: 1, lastApplied: 1 }),
+      candidate("n3", { currentTerm: 3, log: logOf(1) }),
+    ]
+    const committed = log.entries.map((entry) => ({ ...entry, by: entry.term }))
+    const history = { leaders: { 1: "n3", 2: "n1" }, committed, applied: log.entries }
+    const world: World = { nodes, inFlight: [m1, m2, m3], history }
+
+    const onServers = servers(3).flatMap((id) => [crash(id), timeout(id), heartbeat(id), propose(id, "x")])
+    const onMessages = world.inFlight.flatMap((message) => [deliver(message), duplicate(message), drop(message)])
+    for (const action of [...onServers, ...onMessages]) {
+      const expected = act(referenceRaft, world, action)
+      if (expected) assertActsAs(referenceRaft, world, action, expected)
+    }
+  })
 })

@@ -6,14 +6,19 @@
  * gets that far in most schedules, and finds the whole violation in about 400 schedules. A fuzzer that almost never
  * gets that far can be recognized after a few seconds.
  */
-import { fail, remark } from "#suite"
+import { remark } from "#suite"
 import type { SearchOptions } from "../../../projects/08-testing/contract.ts"
 import { count } from "../../../workshop/lib/text/style.ts"
 import { termAt } from "../../support/reference.ts"
 import { withStepCallback } from "../../support/protocols/toy-protocol.ts"
 import { raftWithBug } from "../../support/protocols/rafts.ts"
+import { failToFind } from "./searches.ts"
 
-const figure8 = await raftWithBug("commit-old-term")
+export const figure8 = {
+  id: "commit-old-term",
+  raft: await raftWithBug("commit-old-term"),
+  servers: 3,
+}
 
 /** How many of the first schedules must reach the first half of Figure 8: see the fine print of rule 26. */
 const halfway = { atLeast: 5, ofFirst: 1000 }
@@ -23,7 +28,7 @@ export function watchedFigure8(): Required<Pick<SearchOptions, "raft" | "onProgr
   let isHalfway = false
   let halfwayCount = 0
 
-  const raft = withStepCallback(figure8, (_, before, { role, log, commitIndex, currentTerm }) => {
+  const raft = withStepCallback(figure8.raft, (_, before, { role, log, commitIndex, currentTerm }) => {
     const commits = role === "leader" && commitIndex > before.commitIndex
     if (commits && termAt(log, commitIndex) !== currentTerm) isHalfway = true
   })
@@ -41,10 +46,9 @@ export function watchedFigure8(): Required<Pick<SearchOptions, "raft" | "onProgr
 }
 
 function failTooShallow(halfwayCount: number): never {
-  const got = `${halfwayCount} of the first ${count(halfway.ofFirst, "schedule")}`
-  return fail("wrong-result", `the schedules do not get far enough for Figure 8: only ${got} get halfway`, {
-    scenario: "a search for Figure 8, which begins when a leader commits an entry from an older term",
-    expected: "most schedules to get that far. That takes many deliveries, and few crashes, losses and timeouts",
-    got: `${got}. Look at how often you choose each kind of action`,
-  })
+  const how = `only ${halfwayCount} of the first ${count(halfway.ofFirst, "schedule")} get halfway to Figure 8`
+  const advice =
+    "Most schedules should get as far as a leader that commits an entry from an older term. That takes many " +
+    "deliveries, and few crashes, losses and timeouts. Look at how often you choose each kind of action."
+  return failToFind(figure8.id, how, advice)
 }

@@ -1,6 +1,7 @@
 /** The planted bugs that the tests of `search` look for, and the check that a search has really found one. */
 import { fail, assertMatches, assertEqual, isEqual, show } from "#suite"
 import type { Found, Raft, SearchOptions, Searched, Transition } from "../../../projects/08-testing/contract.ts"
+import { count } from "../../../workshop/lib/text/style.ts"
 import { figure3, replay } from "../../support/reference.ts"
 import { project } from "./project.ts"
 import { mutantsWithBugs } from "../../support/protocols/rafts.ts"
@@ -53,21 +54,55 @@ interface Finding {
   readonly scenario: string
 }
 
-/**
- * Runs the fuzzer, `search`, which must find a violation. The suite's own replay checks the schedule: every action is
- * possible, and the last one causes the violation. It uses the suite's properties, since the student's could report
- * anything as a violation.
- */
-export function assertFinds(
-  description: string,
-  options: SearchOptions & Pick<Required<SearchOptions>, "properties">,
-): Finding {
+type CheckedOptions = SearchOptions & Pick<Required<SearchOptions>, "properties">
+
+/** Runs the fuzzer, `search`, which must find a violation. */
+export function assertFinds(description: string, options: CheckedOptions): Finding {
   const searched = project.search(options)
   const { found, schedules } = searched
   const scenario = `${description}\n${formatOptions(options)}`
   if (!found) return fail("wrong-result", "no violation found", { scenario, got: `none in ${schedules} schedules` })
 
-  const { schedule, violation } = found
+  assertGenuine(found, options, scenario)
+  return { found, searched, scenario }
+}
+
+/** A Raft with a planted bug, and the size of the cluster in which to look for it. */
+interface BugToFind extends Pick<SearchOptions, "raft" | "servers" | "onProgress"> {
+  readonly id: string
+}
+
+/** Like `assertFinds`, for the long searches of rule 26. Its failure names the bug, and is not computed twice. */
+export function assertFindsBug(
+  { id, raft, servers, onProgress }: BugToFind,
+  { seed, schedules }: { readonly seed: number; readonly schedules: number },
+): Searched {
+  const options = { raft, servers, seed, schedules, properties: figure3, ...(onProgress && { onProgress }) }
+  const searched = project.search(options)
+
+  if (!searched.found) {
+    const command = `npx workshop search --tools reference --bug ${id} --servers ${servers}`
+    const how = `it is not found in ${count(searched.schedules, "schedule")} on ${servers} servers`
+    failToFind(id, how, `To see what a schedule must do to find it:\n${command}`)
+  }
+
+  assertGenuine(searched.found, options, `planted bug: ${id}\n${formatOptions(options)}`)
+  return searched
+}
+
+export function failToFind(bug: string, how: string, advice: string): never {
+  return fail("wrong-result", `your fuzzer misses the planted bug ${bug}: ${how}`, {
+    advice,
+    rules: [26],
+    isMissedBug: true,
+  })
+}
+
+/**
+ * Checks a schedule with the suite's own replay: every action is possible, and the last one causes the violation. It
+ * uses the suite's properties, since the student's could report anything as a violation.
+ */
+export function assertGenuine({ schedule, violation }: Found, options: CheckedOptions, scenario: string): void {
   const again = replay(options.raft, schedule, options.properties)
   const replayScenario = `${scenario}\n${formatSchedule(schedule)}\nreplayed by the suite`
   assertEqual(schedule.servers, options.servers, `${replayScenario}: the number of servers`)
@@ -77,7 +112,6 @@ export function assertFinds(
     schedule.actions.length,
     `${replayScenario}: how many actions ran, up to the violation`,
   )
-  return { found, searched, scenario }
 }
 
 /**

@@ -38,12 +38,10 @@ export function formatFailure(test: TestOutcome, outcome: SuiteOutcome, rows: nu
   const { rules } = readSpec(outcome.stage)
   const cited = brokenRules(outcome, test).flatMap((n) => rules.filter(({ number }) => number === n))
   const isWritten = failure.kind !== "not-written"
-  const details = [
-    ...describeRules(cited),
-    ...(isWritten ? describeFinePrint(cited) : []),
-    ...evidenceOf(test),
-    ...locationsToRead(failure, cited, outcome),
-  ]
+  const ruleTexts = [...describeRules(cited), ...(isWritten ? describeFinePrint(cited) : [])]
+  // The rule only says that all the planted bugs must be found. What the student needs to know is which one was not.
+  const body = failure.isMissedBug ? [...evidenceOf(test), ...ruleTexts] : [...ruleTexts, ...evidenceOf(test)]
+  const details = [...body, ...locationsToRead(failure, cited, outcome)]
 
   const heading = formatHeading(`${id} ${title}`, failure, bold)
   const shown = shortenDetails(details, { rows: rows - heading.length, width: columns() - labelWidth })

@@ -46,6 +46,7 @@ const triesAlone = { inTypeScript: 5, inAnotherLanguage: 1 }
 export async function examineFailure(shown: TestOutcome, run: FinishedRun): Promise<SuiteOutcome> {
   const { outcome } = run
   if (!isWrong(shown) || !(isRepeatable(shown) || hasTimedOut(shown))) return outcome
+  if (shown.failure?.isMissedBug) return outcome // the student would wait as long again, and learn nothing
 
   const again = { ...run, config: configFor(shown, run.config) }
   const [alone, replacedProjects] = await Promise.all([runAlone(shown, again), tryOnReference(shown, again)])

@@ -9,7 +9,7 @@ import { ownFiles, projectFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import { stateFolder } from "../../lib/root.ts"
-import type { TestInfo } from "../suite/protocol.ts"
+import { failureKinds, type Failure, type TestInfo } from "../suite/protocol.ts"
 import { suiteSources } from "../bundle/bundle-suite.ts"
 import type { CodeSource } from "../compile/code-source.ts"
 import type { CodeOwner } from "../../course/whose.ts"
@@ -33,6 +33,20 @@ const savedTest = z.object({
   rules: z.array(z.number()).readonly(),
   timeFactor: z.number().default(1), // release 6.0 did not save it
   passed: z.boolean(),
+})
+
+/** A failure that is not computed twice: see `Failure.isMissedBug`. */
+const missedBug = z.object({
+  test: z.string(),
+  /** A hash of the files that the test has failed on. */
+  fingerprint: z.string(),
+  failure: z.object({
+    kind: z.enum(failureKinds),
+    summary: z.string(),
+    advice: z.string().exactOptional(),
+    rules: z.array(z.number()).readonly().exactOptional(),
+    isMissedBug: z.boolean().exactOptional(),
+  }),
 })
 
 const resultSchema = z.object({
@@ -64,6 +78,7 @@ const resultSchema = z.object({
   sources: z.record(z.string(), z.string()).optional(),
   /** The milestones that have passed all their tests on one version of their files. */
   passed: z.array(passedMilestone),
+  missedBugs: z.array(missedBug).readonly().catch([]),
 })
 
 /** The project that the student last turned to without editing it, as with `workshop start N`. */
@@ -185,8 +200,31 @@ export async function saveResult(
     own: hashTexts(tested.files),
     sources: tested.sources,
     passed,
+    missedBugs: missedBugsAfter(outcome, tested, before),
   }
   save({ ...saved, results: { ...saved.results, [stage.n]: result } })
+}
+
+/** The bugs that this run has missed, and those that other tests have missed on the same files. */
+function missedBugsAfter(
+  { tests }: SuiteOutcome,
+  { fingerprint }: TestedVersion,
+  before: Result | undefined,
+): Result["missedBugs"] {
+  const earlier = (before?.missedBugs ?? []).filter((missed) => missed.fingerprint === fingerprint)
+  const ofOtherTests = earlier.filter(({ test }) => !tests.some(({ id }) => id === test))
+
+  const now = tests.flatMap(({ id, failure }) =>
+    failure?.isMissedBug ? [missedBug.parse({ test: id, fingerprint, failure })] : [],
+  )
+  return [...ofOtherTests, ...now]
+}
+
+/** The failures that are remembered for exactly this version of the files, by their tests' ids. */
+export function knownFailures(stage: Stage, tested: TestedVersion): Readonly<Record<string, Failure>> {
+  const missedBugs = load().results[stage.n]?.missedBugs ?? []
+  const current = missedBugs.filter(({ fingerprint }) => fingerprint === tested.fingerprint)
+  return Object.fromEntries(current.map(({ test, failure }) => [test, failure]))
 }
 
 /**

@@ -92,6 +92,11 @@ export interface Failure {
   readonly rules?: readonly number[]
   /** Whether the test got less time than usual, or none, because of an earlier test: see `isUndecided`. */
   readonly isCutShort?: boolean
+  /**
+   * Whether the student's fuzzer has missed a planted bug. That takes long to establish, and turns out the same every
+   * time, so the test does not run again until the code changes.
+   */
+  readonly isMissedBug?: boolean
   /** For `not-written`: the project that lacks the code, if that is known. */
   readonly project?: number
   /** For `harness`: how far below the test's id the mistake is, if it is in a table's row. */

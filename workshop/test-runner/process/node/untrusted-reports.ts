@@ -39,6 +39,7 @@ const failureFields = {
   callTrace: z.object({ called: names, events: names, acted: names, probes: noProbes }).exactOptional(),
   rules: z.array(z.int()).max(maxRules).exactOptional(),
   isCutShort: flag,
+  isMissedBug: flag,
   project: integer,
   linesBelowId: integer,
 } satisfies Record<keyof Failure, z.ZodType>
