@@ -2,6 +2,7 @@
 import { earlierTestsAmong } from "../../course/page-order.ts"
 import { groupOf, isOptional, testsOnlyProvidedCode } from "../../course/required.ts"
 import { readSpec, type Spec } from "../../course/spec.ts"
+import type { Stage } from "../../course/stages.ts"
 import { bold, clip, columns, count, dim, icon, wrap } from "../../lib/text/style.ts"
 import { doesNotLoad, countsIfWrong, isSkipped, isWrong, type TestOutcome } from "../../test-runner/run/outcome.ts"
 import { type TestInfo, type Failure, isUndecided, situationOf } from "../../test-runner/suite/protocol.ts"
@@ -12,10 +13,18 @@ import { exerciseTestedBy } from "../../course/exercises.ts"
 /** The column at which a test's title begins. */
 const titleIndent = 11
 
+interface ListOptions {
+  /** How many of the groups have been shown already. */
+  readonly from?: number
+  /** Whether a group in which nothing needs attention is only counted, so that a finished project fits on a screen. */
+  readonly isBrief?: boolean
+}
+
 /**
  * Formats the groups up to the first one that is not complete. A later call returns the same groups, and perhaps more.
+ * A group begins with an empty line, unless it continues a list of groups that are only counted.
  */
-export function formatGroups(record: RunRecord, from = 0): readonly string[] {
+export function formatGroups(record: RunRecord, { from = 0, isBrief = false }: ListOptions = {}): readonly string[] {
   const { tests, decided, session, outcome, selection, isSpoiler } = record
   if (doesNotLoad(outcome)) return [] // the summary says why
 
@@ -55,10 +64,7 @@ export function formatGroups(record: RunRecord, from = 0): readonly string[] {
     if (group.length === 0) return []
 
     if (isOnlyCounted(group)) {
-      const fallback = group.some(exerciseTestedBy)
-        ? "for when the required tests pass"
-        : describeFallback(session.stage)
-      const status = isOptional ? `optional: ${fallback}` : "not written yet"
+      const status = isOptional ? `optional: ${describeUnwritten(session.stage, group)}` : "not written yet"
       return [`  ${icon.todo} ${count(group.length, "test")}: ${status}`]
     }
 
@@ -76,9 +82,14 @@ export function formatGroups(record: RunRecord, from = 0): readonly string[] {
     return [...lines, ...formatLeftForLater(group.filter(isLeftForLater))]
   }
 
-  return complete.slice(from).map((group) => {
+  const briefs = complete.map((group) => (isBrief ? formatBriefly(session.stage, group, isLeftForLater) : undefined))
+
+  return complete.slice(from).map((group, i) => {
+    const brief = briefs[from + i]
+    if (brief !== undefined) return briefs[from + i - 1] === undefined ? `\n${brief}` : brief
+
     const isOptional = group.every(showsOptional)
-    const heading = `${bold(nameOfGroup(spec, group))}${isOptional ? " (optional)" : ""}`
+    const heading = `\n${bold(nameOfGroup(spec, group))}${isOptional ? " (optional)" : ""}`
 
     const ran = group.filter((test) => !isSkipped(test))
     const listed = isOnlyCounted(ran) ? ran : ran.filter((test) => !isSpoiler(test))
@@ -92,6 +103,27 @@ export function formatGroups(record: RunRecord, from = 0): readonly string[] {
     return lines.join("\n")
   })
 }
+
+/** Counts the tests of a group in which nothing needs attention. Returns `undefined` for any other group. */
+function formatBriefly(
+  stage: Stage,
+  group: readonly TestOutcome[],
+  isLeftForLater: (test: TestOutcome) => boolean,
+): string | undefined {
+  const spec = readSpec(stage)
+  const name = bold(nameOfGroup(spec, group))
+
+  const isUntouchedPart = group.every((test) => isOptional(spec, test) && test.failure?.kind === "not-written")
+  if (isUntouchedPart) return `${icon.todo} ${wrap(`${name} (optional): ${describeUnwritten(stage, group)}`, 2)}`
+
+  const passed = group.filter(({ failure }) => !failure)
+  const left = group.filter(isLeftForLater)
+  if (passed.length === 0 || passed.length + left.length < group.length) return undefined
+  return [`${icon.pass} ${name}: ${count(passed.length, "test")}`, ...formatLeftForLater(left)].join("\n")
+}
+
+const describeUnwritten = (stage: Stage, group: readonly TestOutcome[]): string =>
+  group.some(exerciseTestedBy) ? "for when the required tests pass" : describeFallback(stage)
 
 /** A chapter's group is named after the chapter's page, so that the two cannot disagree. */
 function nameOfGroup({ rules, pages }: Spec, [first]: readonly TestInfo[]): string {

@@ -43,9 +43,9 @@ async function runAndList(record: RunRecord): Promise<void> {
       if (record.tests.length === 1) printAboveProgress(quoteOutput(text))
     },
     onTest: () => {
-      const groups = formatGroups(record, listed)
+      const groups = formatGroups(record, { from: listed, isBrief: record.selection.only.length === 0 })
       listed += groups.length
-      for (const group of groups) printAboveProgress(`\n${group}`)
+      for (const group of groups) printAboveProgress(group)
     },
   }
 

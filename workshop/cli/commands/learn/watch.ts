@@ -91,7 +91,7 @@ class Watcher {
       if (reveals) this.#spoilers.reveal(spoiler)
       this.#view = { kind: reveals ? "summary" : "in full" }
     } else if (key === "l") {
-      this.#view = textView(formatGroups(this.#record).join("\n\n") || "No group has finished.")
+      this.#view = textView(formatGroups(this.#record).join("\n").trimStart() || "No group has finished.")
     } else if (key === "h") {
       this.#view = textView(spoiler ? formatExperiment(spoiler).join("\n") : this.#formatHint())
     } else if (key === "s") {
