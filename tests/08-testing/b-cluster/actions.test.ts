@@ -513,7 +513,7 @@ group("8b", "The cluster", () => {
     forSeeds({ first: 820, count: 6 }, compareWithReference),
   )
 
-  test("8b.22", "no action, not even a crash, loses what the history has recorded", { rules: [14, 15, 16] }, () => {
+  test("8b.23", "no action, not even a crash, loses what the history has recorded", { rules: [14, 15, 16] }, () => {
     // Only the history knows of term 1's leader, and only n1 has committed and applied the second entry.
     const log = logOf(1, 2)
     const nodes = [

@@ -1,5 +1,5 @@
-// A correct journal with short lines: each is deflated JSON in base64, behind a hash that is chained to the line before,
-// as in an audit log. `../../variants.diff` uses it as a variant, to check that the tests accept lines of any length.
+// A correct journal with short lines: each is deflated JSON in base64, behind a hash that is chained to the line
+// before. `../../variants.diff` uses it as a variant, to check that the tests accept lines of any length.
 import { createHash } from "node:crypto"
 import { deflateRawSync, inflateRawSync } from "node:zlib"
 import { initialNode } from "#03-planning"

@@ -1,5 +1,5 @@
-// A correct storage with another layout than the reference solution's. As in a maildir, every save is a file of its own,
-// which is fsynced and then renamed, so nothing is ever torn. `base-N` has the whole state, and `save-N` the change since
+// A correct storage with another layout than the reference solution's. Every save is a file of its own, which is
+// fsynced and then renamed, so nothing is ever torn. `base-N` has the whole state, and `save-N` the change since
 // number N - 1. `../../variants.diff` uses it as a variant, to check that the tests accept any layout.
 import { createHash } from "node:crypto"
 import * as z from "zod"
