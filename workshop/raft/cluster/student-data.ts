@@ -3,9 +3,9 @@
  * changes the code between runs, and switches between their own and the reference solution. Each may store data in its
  * own format, or wrongly, and a server cannot tell such data from a damaged disk.
  */
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
-import { join, resolve } from "node:path"
-import { hashFiles, writeFiles } from "../../lib/files.ts"
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs"
+import { basename, dirname, join, resolve } from "node:path"
+import { hashFiles, hashOf, writeFiles } from "../../lib/files.ts"
 import { stateFolder } from "../../lib/root.ts"
 
 /**
@@ -32,6 +32,41 @@ export class DataOrigin {
   forget(): void {
     rmSync(this.#file, { force: true })
   }
+}
+
+/**
+ * Gives `folder` the data that this code has written there before, if any. Data of other code is set aside until that
+ * code runs again.
+ * @param code  identifies the code and the number of servers
+ * @returns where such data has been put
+ */
+export function switchData(folder: string, code: string): string | undefined {
+  const origin = new DataOrigin(folder)
+  const writer = origin.read()
+  if (writer === code && existsSync(folder)) return undefined
+
+  const aside = existsSync(folder) ? setAside(folder, writer) : undefined
+  origin.forget()
+
+  const earlier = asideFolder(folder, code)
+  if (existsSync(earlier)) {
+    renameSync(earlier, folder)
+    origin.write(code)
+  }
+  return aside
+}
+
+const asideFolder = (folder: string, code: string): string =>
+  join(dirname(folder), "earlier-clusters", `${basename(folder)}-${hashOf(code).slice(0, 12)}`)
+
+/** @param writer  `undefined` if the cluster did not start. Its data may be incomplete, so no code gets it back */
+function setAside(folder: string, writer: string | undefined): string {
+  const wanted = asideFolder(folder, writer ?? "")
+  const aside = writer === undefined || existsSync(wanted) ? `${wanted}-${Date.now()}` : wanted
+
+  mkdirSync(dirname(aside), { recursive: true })
+  renameSync(folder, aside)
+  return aside
 }
 
 /** The names of a server's files in a data folder. */

@@ -2,8 +2,7 @@
  * The command `workshop cluster`, which runs a student's servers as real processes, and reads commands to kill or pause
  * them.
  */
-import { existsSync } from "node:fs"
-import { join } from "node:path"
+import { join, relative } from "node:path"
 import { createInterface } from "node:readline"
 import { setTimeout as wait } from "node:timers/promises"
 import { makeTempFolder } from "#host/temp-folders"
@@ -15,8 +14,8 @@ import { parseStage, type Stage } from "../../../course/stages.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { stateFolder } from "../../../lib/root.ts"
 import { print } from "../../../lib/text/output.ts"
-import { bold, dim, green } from "../../../lib/text/style.ts"
-import { DataOrigin, withoutOperatorAdvice } from "../../../raft/cluster/student-data.ts"
+import { bold, dim, green, wrap } from "../../../lib/text/style.ts"
+import { DataOrigin, switchData, withoutOperatorAdvice } from "../../../raft/cluster/student-data.ts"
 import { LocalCluster, type Ports, type ServerState } from "../../../raft/cluster/local-cluster.ts"
 import { findCode } from "../../../raft/loader/find-code.ts"
 import { bundleServer } from "../../../test-runner/bundle/bundle.ts"
@@ -40,7 +39,7 @@ const pollIntervalMs = 250
 
 /** `workshop cluster`: runs project 10 or 11 servers as processes on this machine, until `quit`. */
 export async function cluster(options: ClusterOptions): Promise<void> {
-  const { project, subject, on } = options
+  const { project, subject, on, fresh } = options
   const stage = parseStage(project)
   const source = findCode(subject, stage, on)
 
@@ -52,9 +51,8 @@ export async function cluster(options: ClusterOptions): Promise<void> {
 
     const origin = new DataOrigin(folder)
     const code = `${ports.length} servers of ${hashCode(server, bundle, stage, source)}`
-    const hasDataOfOtherCode = !options.fresh && existsSync(folder) && origin.read() !== code
-    const fresh = options.fresh || hasDataOfOtherCode
-    if (fresh || !existsSync(folder)) origin.forget()
+    const aside = switchData(folder, code)
+    if (fresh) origin.forget()
 
     const onLine = (id: string, line: string): void => {
       print(dim(`${id} ${withoutOperatorAdvice(line)}`))
@@ -67,13 +65,17 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     for (const warning of formatReplacedWork(fallbacks)) print(warning)
     print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeUnwritten(fallbacks)}`))
     print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
-    if (hasDataOfOtherCode) print("starting without data: the last cluster had other code or servers, or did not start")
+    if (aside !== undefined) print(wrap(describeAside(aside), 0))
 
     local.heal()
     after(() => process.stdin.destroy()) // an open stdin would keep the process alive
     await Promise.race([watch(local, () => origin.write(code)), runCommands(local)])
   })
 }
+
+const describeAside = (aside: string): string =>
+  "The last cluster had other code or servers, or did not start, so this one does not use its data. " +
+  `That is kept in ${relative(process.cwd(), aside)}`
 
 /** Hashes the code that a server runs: the bundle or, for a program in another language, the project's files. */
 function hashCode(server: readonly string[], bundle: string, stage: Stage, { sourceRoot }: CodeSource): string {

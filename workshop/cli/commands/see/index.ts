@@ -83,7 +83,7 @@ function addPrograms(program: Command): void {
     )
     .addOption(subjectOption().default("mine"))
     .addOption(onOption("which version of the earlier projects to use"))
-    .option("--fresh", "delete the previous cluster's data, even if the same code wrote it", false)
+    .option("--fresh", "delete the data that this code and this number of servers have stored before", false)
     .action(lazyAction(async () => (await import("./cluster.ts")).cluster))
 
   program

@@ -37,7 +37,7 @@ const ownFormat = `
 /** A storage that throws after it has created its files. */
 const throwing = `open(options); throw new Error("not yet")`
 
-test("`cluster` keeps data only for the code that wrote it, and its advice names only its own options", async () => {
+test("`cluster` gives data only to the code that wrote it, deletes it only with --fresh, and its advice names only its own options", async () => {
   const port = String(await freeClusterPort(1))
 
   const run = async (until: RegExp, ...more: readonly string[]): Promise<string> => {
@@ -61,8 +61,8 @@ test("`cluster` keeps data only for the code that wrote it, and its advice names
 
   expect(await termOfLeader()).toBe(2)
   expect(await termOfLeader("--subject", "reference")).toBe(2)
-  expect(await termOfLeader()).toBe(2)
   expect(await termOfLeader()).toBeGreaterThan(2)
+  expect(await termOfLeader("--fresh")).toBe(2)
 })
 
 test("if `run` cannot use data that other code wrote, it says so, and deletes nothing", async () => {
