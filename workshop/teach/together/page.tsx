@@ -1,6 +1,8 @@
 /** Formats the results of `workshop together` as a page for a projector. */
+import { safetyConsequences } from "../../course/safety.ts"
+import { count } from "../../lib/text/style.ts"
 import { formatPage } from "../grade/out/page.tsx"
-import { inAnotherLanguage, type StudentOutcome } from "./together.ts"
+import { inAnotherLanguage, isPass, tooLittleIn, type StudentOutcome } from "./together.ts"
 
 export interface Cluster extends Pick<StudentOutcome, "verdict"> {
   readonly title: string
@@ -9,7 +11,7 @@ export interface Cluster extends Pick<StudentOutcome, "verdict"> {
 }
 
 export function resultOf({ verdict }: Cluster): "pass" | "todo" | "fail" {
-  if (verdict === null) return "pass"
+  if (isPass(verdict)) return "pass"
   const wasNotTried = verdict === "not started" || verdict === "not finished" || verdict === inAnotherLanguage
   return wasNotTried ? "todo" : "fail"
 }
@@ -28,8 +30,17 @@ function withOwners(text: string, { owners }: Cluster): string {
 
 export function describeVerdict(cluster: Cluster): string {
   const { verdict } = cluster
-  if (verdict === null) return "no violation"
-  return typeof verdict === "string" ? verdict : `${verdict.property}: ${withOwners(verdict.what, cluster)}`
+  if (typeof verdict === "string") return verdict
+  if (verdict.kind === "violation") return `${verdict.property}: ${withOwners(verdict.what, cluster)}`
+  if (verdict.kind === "unsafe")
+    return `unsafe, since it fails test ${verdict.test}. ${safetyConsequences[verdict.test]}`
+
+  const tried = `${count(verdict.schedules, "schedule")} of ${count(cluster.owners.length, "server")}`
+  const tooLittle = tooLittleIn(verdict)
+  if (tooLittle === undefined) return `no violation in ${tried}`
+
+  const note = cluster.owners.includes(null) ? ". What the reference's servers do does not count" : ""
+  return `too little was tested in ${tried}: ${tooLittle}${note}`
 }
 
 /** Each result has an icon as well as a colour. The colours are those of the report. */
@@ -54,7 +65,7 @@ export function formatTogetherPage(clusters: readonly Cluster[]): string {
 
   const traces = clusters.map((cluster) => {
     const { verdict, owners } = cluster
-    if (typeof verdict !== "object" || verdict === null) return null
+    if (typeof verdict === "string" || verdict.kind !== "violation") return null
 
     const servers = withOwners(owners.map((_, i) => `n${i + 1}`).join(", "), cluster)
     return (

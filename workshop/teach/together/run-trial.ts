@@ -23,7 +23,12 @@ const sandboxLimits = { seconds: 60, memory: 1024 }
 
 /** A text that the instructor's terminal will show, and that a submission may have written. */
 const line = z.string().transform((text) => oneLine(printable(text)))
-const verdictReport = z.object({ verdict: z.object({ property: line, what: line, trace: z.string() }).nullable() })
+const verdictReport = z.object({
+  verdict: z.discriminatedUnion("kind", [
+    z.object({ kind: z.literal("violation"), property: line, what: line, trace: z.string() }),
+    z.object({ kind: z.literal("no violation"), schedules: z.int(), never: z.array(z.string()) }),
+  ]),
+})
 
 /**
  * @param program  the bundle of `trial.ts`

@@ -15,18 +15,31 @@ import { readProjects } from "../grade/collect/read-submission.ts"
 import type { FoundWork } from "../grade/collect/source.ts"
 import { openUpload } from "../grade/collect/upload-contents.ts"
 import { listUpload } from "../grade/collect/upload.ts"
+import type { ProjectFiles } from "../grade/facts/facts.ts"
+import type { SafetyId } from "../../course/safety.ts"
+import { describeTooLittle } from "../../raft/under-test/enough-tested.ts"
+import { startSafetyTests } from "./safety-tests.ts"
 import { runTrial, type TrialLimits, type TrialResult } from "./run-trial.ts"
 
-/** The result for a student's server: a violation, or the reason why the fuzzer did not run. */
+/** The result for a student's server: what the fuzzer or a safety test has found, or why they did not run. */
 export interface StudentOutcome {
   readonly student: string
-  readonly verdict: TrialResult | NoSearch
+  readonly verdict: TrialResult | NoSearch | { readonly kind: "unsafe"; readonly test: SafetyId }
 }
 
 type NoSearch = "cannot be read" | "not started" | "not finished" | "does not load" | typeof inAnotherLanguage
 
 /** The verdict for a Raft in Python or Go. The sandbox cannot run an interpreter or a compiler. */
 export const inAnotherLanguage = "not tried, since this command can run only TypeScript"
+
+/** Says what has never happened, if the fuzzer has found nothing but has tested too little. */
+export function tooLittleIn(verdict: StudentOutcome["verdict"]): string | undefined {
+  if (typeof verdict === "string" || verdict.kind !== "no violation") return undefined
+  return describeTooLittle({ never: verdict.never, tries: { unit: "schedule", count: verdict.schedules } })
+}
+
+export const isPass = (verdict: StudentOutcome["verdict"]): boolean =>
+  typeof verdict !== "string" && verdict.kind === "no violation" && tooLittleIn(verdict) === undefined
 
 /** The result for a cluster that has only students' servers. */
 interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
@@ -37,8 +50,8 @@ interface ClassOutcome extends Pick<StudentOutcome, "verdict"> {
 const maxServers = 9
 
 /**
- * Tests each student's Raft in a cluster with two servers that run the reference Raft, then combines all those that
- * passed into as few clusters as possible.
+ * Tests each student's Raft in a cluster with two servers that run the reference Raft, and with the safety tests. Then
+ * combines all those that passed into as few clusters as possible.
  */
 export async function tryTogether(
   submissions: readonly FoundWork[],
@@ -55,13 +68,22 @@ export async function tryTogether(
     const { outputFiles } = await bundleText(referenceSource, 'import "./workshop/teach/together/trial.ts"', {})
     writeFileSync(program, outputFiles[0]?.text ?? "")
 
+    const findUnsafe = startSafetyTests(after)
+
+    // The fuzzer comes first, since a counterexample gives the class more to discuss than a test's id.
+    async function judge({ module, files }: StudentRaft): Promise<StudentOutcome["verdict"]> {
+      const verdict = await runTrial(program, [module, null, null], limits)
+      const test = isPass(verdict) ? await findUnsafe(files) : undefined
+      return test === undefined ? verdict : { kind: "unsafe", test }
+    }
+
     const passed: { student: string; module: string }[] = []
     for (const [i, submission] of submissions.entries()) {
       const student = describeAuthors(submission, submissions)
-      const { module, problem } = await bundleRaft(submission, join(folder, String(i)))
-      const verdict = problem ?? (await withElapsedTime(student, runTrial(program, [module, null, null], limits)))
+      const raft = await bundleRaft(submission, join(folder, String(i)))
+      const verdict = typeof raft === "string" ? raft : await withElapsedTime(student, judge(raft))
       onOutcome({ student, verdict })
-      if (module !== null && verdict === null) passed.push({ student, module })
+      if (typeof raft !== "string" && isPass(verdict)) passed.push({ student, module: raft.module })
     }
 
     if (passed.length < 2) return []
@@ -98,32 +120,30 @@ function describeAuthors(submission: FoundWork, all: readonly FoundWork[]): stri
   return names.join(" & ")
 }
 
+interface StudentRaft {
+  /** The path of its bundle. */
+  readonly module: string
+  readonly files: ProjectFiles
+}
+
 /** Bundles a student's projects 3 to 7 as `grade` does, but every function that is not begun falls back. */
-async function bundleRaft(
-  submission: FoundWork,
-  folder: string,
-): Promise<{ readonly module: string | null; readonly problem?: NoSearch }> {
+async function bundleRaft(submission: FoundWork, folder: string): Promise<StudentRaft | NoSearch> {
   const upload = openUpload(listUpload(submission.folder))
   const { files } = readProjects(submission, upload, stagesOfWholeRaft)
   const mayHideWork = upload.unreadable.length > 0 || submission.incomplete !== undefined
 
-  return await withCleanUp(async (after) => {
+  return await withCleanUp(async (after): Promise<StudentRaft | NoSearch> => {
     const subject = subjectFromFiles("a submission", electionStage, files)
     after(() => removeTempFolder(subject.sourceRoot))
 
-    if (!isStarted(electionStage, subject.sourceRoot)) {
-      return { module: null, problem: mayHideWork ? "cannot be read" : "not started" } as const
-    }
+    if (!isStarted(electionStage, subject.sourceRoot)) return mayHideWork ? "cannot be read" : "not started"
 
     const usesOtherLanguage = raftStages.some((stage) => isInAnotherLanguage(stage, subject.sourceRoot))
-    if (usesOtherLanguage) return { module: null, problem: inAnotherLanguage } as const
+    if (usesOtherLanguage) return inAnotherLanguage
 
     const source = codeSourceForTool(subject, electionStage, undefined)
     const { module, fallbacks } = await bundleProject(electionStage, source, folder, { isSandboxed: true })
     await requireOwnCode({ source, stages: stagesOfWholeRaft, fallbacks }, "--subject")
-    return { module }
-  }).catch((error: unknown) => ({
-    module: null,
-    problem: error instanceof UnfinishedWork ? "not finished" : "does not load",
-  }))
+    return { module, files }
+  }).catch((error: unknown) => (error instanceof UnfinishedWork ? "not finished" : "does not load"))
 }

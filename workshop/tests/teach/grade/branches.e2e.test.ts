@@ -20,7 +20,8 @@ import { skeletonIn } from "../../../test-runner/progress/language.ts"
 import { person } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { git as runGit } from "../../../lib/git.ts"
-import { solutionWithBug } from "../../helpers/student-work.ts"
+import { replaced } from "../../helpers/text.ts"
+import { solutionWithBug, studentFile } from "../../helpers/student-work.ts"
 
 const scratch = makeFolder()
 const clone = join(scratch, "raft-course")
@@ -118,27 +119,32 @@ test("without a network, nothing is collected, since an old copy would prove not
   expect(() => findSubmissions(clone)).toThrow(join(scratch, "nowhere"))
 })
 
-test("the submissions run in one cluster; a server that votes twice is found and excluded", async () => {
+test("the submissions run in one cluster, except for those that are unsafe or get nowhere", async () => {
   const outcomes: StudentOutcome[] = []
   const correct = Object.fromEntries(referenceSubmission(undefined))
   const folder = makeFolder(correct)
+  const withBug = (id: string) => makeFolder({ ...correct, ...Object.fromEntries(solutionWithBug(id)) })
+  const replication = "projects/05-log-replication/index.ts"
+  const ignoresReplies = replaced(studentFile(replication), "onAppendReply,", "() => undefined,")
   const all = [
     { authors: [person("ann"), person("Cy", "3")], folder },
-    {
-      authors: [person("ben")],
-      folder: makeFolder({ ...correct, ...Object.fromEntries(solutionWithBug("vote-twice")) }),
-    },
+    { authors: [person("ben")], folder: withBug("vote-twice") },
     { authors: [person("dee", "dee")], folder },
+    { authors: [person("eli")], folder: withBug("commit-old-term") },
+    { authors: [person("fay")], folder: makeFolder({ ...correct, [replication]: ignoresReplies }) },
   ]
 
-  const combined = await tryTogether(all, { schedules: 30, seconds: 300 }, (outcome) => outcomes.push(outcome))
+  const combined = await tryTogether(all, { schedules: 200, seconds: 300 }, (outcome) => outcomes.push(outcome))
 
+  const nothingFound = { kind: "no violation", schedules: 200, never: [] }
   expect(outcomes).toMatchObject([
-    { student: "ann & Cy", verdict: null },
+    { student: "ann & Cy", verdict: nothingFound },
     { student: "ben", verdict: { property: "Election Safety" } },
-    { student: "dee", verdict: null },
+    { student: "dee", verdict: nothingFound },
+    { student: "eli", verdict: { kind: "unsafe", test: "6i.4" } },
+    { student: "fay", verdict: { never: ["an entry is committed"] } },
   ])
-  expect(combined).toEqual([{ members: ["ann & Cy", "dee"], verdict: null }])
+  expect(combined).toEqual([{ members: ["ann & Cy", "dee"], verdict: nothingFound }])
 })
 
 test.each(["python", "go"])("a Raft in %s is not tried, and that is no failure", async (language) => {
