@@ -1,5 +1,5 @@
 /** Names the commands for a reader who has buttons instead of a terminal. */
-import { defaults, parseCommand, type Command } from "./commands.ts"
+import { defaultSeed, parseCommand, type Command } from "./commands.ts"
 
 /** A name that can take the command's place in a sentence, such as "Tests 4d". */
 export function describeCommand(command: Command): string {
@@ -14,14 +14,14 @@ export function describeCommand(command: Command): string {
       return "Blame"
     case "search":
       return withSettings("Search", [
-        command.servers !== defaults.servers && `${command.servers} servers`,
+        command.servers !== undefined && `${command.servers} servers`,
         command.schedules !== undefined && `${command.schedules.toLocaleString("en-US")} schedules`,
-        command.seed !== defaults.seed && `seed ${command.seed}`,
+        command.seed !== undefined && `seed ${command.seed}`,
       ])
     case "simulate":
       return withSettings("Simulation", [
         command.faults !== undefined && `faults: ${command.faults}`,
-        command.seed !== defaults.seed && `seed ${command.seed}`,
+        command.seed !== defaultSeed && `seed ${command.seed}`,
       ])
     case "example":
       return "Example"

@@ -4,7 +4,7 @@
  */
 import type { CodeOwner } from "../course/whose.ts"
 import type { SimulationRequest } from "../raft/simulation/plan.ts"
-import { editorStage, examplePath } from "./projects.ts"
+import { editorStage, examplePath } from "../course/editor-projects.ts"
 
 /** A command that a worker runs, and that prints what it would print in a terminal. */
 export type PrintingCommand =
@@ -17,7 +17,7 @@ export type PrintingCommand =
     }
   | { readonly kind: "hint"; readonly target: string }
   | { readonly kind: "blame"; readonly project: number }
-  | { readonly kind: "search"; readonly servers: number; readonly seed: number; readonly schedules: number | undefined }
+  | ({ readonly kind: "search" } & Readonly<Record<"servers" | "seed" | "schedules", number | undefined>>)
   | ({ readonly kind: "simulate"; readonly seed: number } & SimulationRequest)
   | { readonly kind: "example"; readonly path: string }
 
@@ -61,8 +61,8 @@ export function parseCommand(text: string): Command | undefined {
   return groupsForTerminal.test(argument ?? "") ? undefined : commandOf(name, argument, options)
 }
 
-/** What a search uses unless its options say otherwise. A simulation has the same seed. */
-export const defaults = { servers: 3, seed: 1 }
+/** The seed of a simulation, unless its options name another. */
+export const defaultSeed = 1
 
 const faultLevels = ["none", "some", "many", "nemesis"] as const
 
@@ -87,15 +87,10 @@ function commandOf(
     case "blame":
       return project === undefined ? undefined : { kind: name, project }
     case "search":
-      return {
-        kind: name,
-        servers: servers ?? defaults.servers,
-        seed: seed ?? defaults.seed,
-        schedules: numberFor("schedules"),
-      }
+      return { kind: name, servers, seed, schedules: numberFor("schedules") }
     case "simulate": {
       const faults = faultLevels.find((level) => level === options.get("faults"))
-      return { kind: name, seed: seed ?? defaults.seed, servers, seconds: numberFor("seconds"), faults }
+      return { kind: name, seed: seed ?? defaultSeed, servers, seconds: numberFor("seconds"), faults }
     }
     case "run":
       return argument !== undefined && examplePath.test(argument) ? { kind: "example", path: argument } : undefined

@@ -21,10 +21,11 @@ export async function findBugs(command: Extract<PrintingCommand, { kind: "search
       : await simulate({ ...options, ...command, trace: undefined, seeds: undefined })
 
   const tool = command.kind === "search" ? "The search" : "The simulation"
-  const [violation] = violations
+  // If a broken invariant has led to a safety violation, that is the later of two findings.
+  const violation = violations.at(-1)
   if (passes) return { passes, title: `${tool} found no bug` }
-  if (violation === undefined) return { passes, title: `${tool} could not test your Raft` }
+  if (violation === undefined) return { passes, title: `${tool} tested too little` }
 
-  const [scene] = filesBelow(sceneStorage.folder).map((path) => basename(path, ".json"))
-  return { passes, title: `${tool} found a bug`, violation, scene }
+  const scenes = filesBelow(sceneStorage.folder).map((path) => basename(path, ".json"))
+  return { passes, title: `${tool} found a bug`, violation, scene: scenes.at(-1) }
 }

@@ -1,4 +1,5 @@
 /** The operations that change the state of the lab's page. */
+import { essentialSituations } from "../../raft/under-test/enough-tested.ts"
 import { createQueue } from "../../lib/concurrency.ts"
 import { isSame } from "../../lib/is-same.ts"
 import { countSharedActions, parseActions } from "../../raft/scenes/notation.ts"
@@ -301,18 +302,20 @@ export class LabSession {
     const deadline = performance.now() + searchLimits.timeMs
     const before = this.#state.search?.schedules ?? 0
     let schedules = before
+    let never = this.#state.search?.never ?? essentialSituations
 
     while (schedules < before + searchLimits.schedules && performance.now() < deadline) {
-      const search = { schedules, isRunning: true }
+      const search = { schedules, never, isRunning: true }
       this.set({ search })
 
       const result = await fetchSearch(raft, scene.servers, 1 + schedules)
       if (this.#state.search !== search) return null // the code or the run has changed in the meantime
       if (result.kind === "found") return result
       schedules += result.schedules
+      never = never.filter((name) => result.never.includes(name))
     }
 
-    this.set({ search: { schedules, isRunning: false } })
+    this.set({ search: { schedules, never, isRunning: false } })
     return null
   }
 

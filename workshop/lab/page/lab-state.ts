@@ -1,4 +1,5 @@
 /** The state of the lab's page, and what follows from it. `lab-session.ts` changes it, and the components draw it. */
+import type { Tested } from "../../raft/under-test/enough-tested.ts"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Action } from "../../../projects/08-testing/contract.ts"
 import { countSharedActions } from "../../raft/scenes/notation.ts"
@@ -56,7 +57,7 @@ export interface LabState {
   /** The reader's prediction of the reply in step `at`. */
   readonly guess: { readonly at: number; readonly accepts: boolean } | null
   /** How many schedules "Search again" has tried in vain on this code. */
-  readonly search: { readonly schedules: number; readonly isRunning: boolean } | null
+  readonly search: (Tested & { readonly schedules: number; readonly isRunning: boolean }) | null
   /** A short message at the top of the page, such as "Link copied". */
   readonly notice: string | null
 }

@@ -1,4 +1,5 @@
 /** The top of the lab: whether the run is right and where it goes wrong, or else the reader's task or question. */
+import { describeTooLittle, type Tested } from "../../raft/under-test/enough-tested.ts"
 import type { ComponentChildren } from "preact"
 import { isSame } from "../../lib/is-same.ts"
 import { figure3Descriptions } from "../../raft/invariants/safety-properties.ts"
@@ -137,6 +138,19 @@ function TestCards({ test, ...props }: LabProps & { readonly test: TestRun }) {
   )
 }
 
+/** The verdict of a search that has found no violation. */
+function SearchCard({ title, schedules, never, ...props }: LabProps & Tested & { title: string; schedules: number }) {
+  const tooLittle = describeTooLittle({ never, tries: { unit: "schedule", count: schedules } })
+
+  return (
+    <Card {...props} tone={tooLittle === undefined ? "good" : "doubtful"} title={title}>
+      {tooLittle === undefined
+        ? `No violation in ${schedules.toLocaleString("en")} random schedules.`
+        : `The search has tested too little: ${tooLittle}.`}
+    </Card>
+  )
+}
+
 function SafeCards(props: LabProps) {
   const { view, session } = props
   const { replay, fixed, search } = view
@@ -148,9 +162,7 @@ function SafeCards(props: LabProps) {
       {fixed && <FixCard {...props} fixed={fixed} />}
       {fixed && <Arrow />}
       {search && search.schedules > 0 ? (
-        <Card {...props} tone="good" title={safeSteps}>
-          No violation in {search.schedules.toLocaleString("en")} random schedules.
-        </Card>
+        <SearchCard {...props} title={safeSteps} schedules={search.schedules} never={search.never} />
       ) : (
         <Card {...props} tone="good" title="No violation" detail="other schedules may still fail">
           {safeSteps}.

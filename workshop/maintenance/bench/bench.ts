@@ -6,6 +6,7 @@
 import { measureAllDiagnosis, measureDiagnosis, measureDiagnosisInStores } from "./diagnosis/diagnosis.ts"
 import { measureHunts } from "./hunt-speed.ts"
 import { measureSearch } from "./search-speed.ts"
+import { measureVerdicts } from "./search-verdicts.ts"
 import { measureServers } from "./server-speed.ts"
 
 const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
@@ -17,6 +18,7 @@ const benchmarks: Readonly<Record<string, () => Promise<void>>> = {
 
 /** These take too long to run unless they are asked for. */
 const longBenchmarks: typeof benchmarks = {
+  verdicts: measureVerdicts,
   "diagnosis-10-11": measureDiagnosisInStores,
   "diagnosis-all": measureAllDiagnosis,
 }

@@ -8,7 +8,8 @@ import { inLabNotation, isDeterministic } from "./saved-scenes.ts"
 export type SearchResult =
   /** `actions` are in their short form, and `title` is the property that they violate. */
   | { readonly kind: "found"; readonly title: string; readonly actions: string }
-  | { readonly kind: "nothing"; readonly schedules: number }
+  /** `never` has the situations, such as "a leader is elected", that have occurred in none of the schedules. */
+  | { readonly kind: "nothing"; readonly schedules: number; readonly never: readonly string[] }
 
 interface SearchOptions {
   readonly servers: number
@@ -36,16 +37,16 @@ export function searchAgain(testing: Testing, raft: Raft, { servers, seed, isPro
   if (!result) {
     throw new UsageError("the search did not end within its time limit. Try npx workshop search")
   }
-  return result.value ?? { kind: "nothing", schedules }
+  return result.value
 }
 
 function searchBatch(
   testing: Testing,
   raft: Raft,
   options: { readonly servers: number; readonly seed: number; readonly schedules: number },
-): SearchResult | null {
-  const { found } = testing.search({ raft, ...options })
-  if (!found) return null
+): SearchResult {
+  const { found, never } = testing.search({ raft, ...options })
+  if (!found) return { kind: "nothing", schedules: options.schedules, never }
   if (!isDeterministic(testing, raft, found.schedule)) {
     throw new UsageError("the same schedule gave different results. To learn more, run npx workshop search")
   }

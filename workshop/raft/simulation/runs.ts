@@ -8,6 +8,7 @@ import type { Property, Raft } from "../../../projects/08-testing/contract.ts"
 import type { Project as Simulation, Simulated, TraceEvent } from "../../../projects/09-simulation/contract.ts"
 import type { Hunted, Hunting } from "../../../projects/09-simulation/given/hunt.ts"
 import { checkLinearizable } from "../linearizability/index.ts"
+import { essentialSituations, leaderElected } from "../under-test/enough-tested.ts"
 import { faultRates, faultsOf, maxElections, whyNotLive, type RunPlan } from "./plan.ts"
 
 export interface SimulationSetup {
@@ -167,6 +168,8 @@ export interface SeedSearchResult {
   readonly last: SimulationVerdict
   /** The seeds with which a program stopped making progress. */
   readonly slow: readonly number[]
+  /** Those of the `essentialSituations` that have occurred in no run. */
+  readonly never: readonly string[]
   readonly hunts: number
   readonly longRuns: number
 }
@@ -181,6 +184,7 @@ export function trySeeds(
   isLast: (seed: number) => boolean,
 ): SeedSearchResult {
   const slow: number[] = []
+  const never = new Set(essentialSituations)
   let answered = 0
   let hunts = 0
 
@@ -188,6 +192,8 @@ export function trySeeds(
     const last = run(seed)
     const { statistics } = last.result
     answered += statistics.operations.answered
+    if (statistics.elections.length > 0) never.delete(leaderElected)
+    if (statistics.commits > 0) never.clear()
     if (last.hunted) hunts++
     if (last.slow !== null) slow.push(seed)
 
@@ -196,7 +202,14 @@ export function trySeeds(
     const isExcused = isIdleForGoodReason(last) && !wasNeverAnswered
     const hasFailed = last.problems.length > 0 && !isExcused
     if (hasFailed || isOver) {
-      return { found: hasFailed ? last : null, last, slow, hunts, longRuns: seed - first + 1 - hunts }
+      return {
+        found: hasFailed ? last : null,
+        last,
+        slow,
+        never: [...never],
+        hunts,
+        longRuns: seed - first + 1 - hunts,
+      }
     }
   }
 }

@@ -32,7 +32,7 @@ test("a milestone tests the adapter in the capstone's folder", async () => {
   await clone.expectFailure("search --milestone 2", "npx workshop lab failover --milestone 2")
 
   writeAnswer()
-  await clone.expectSuccess("search --milestone 3 --schedules 1", "✔ Every server commits")
+  await clone.expectFailure("search --milestone 3 --schedules 1", /✔ Every server commits.* too few/)
 })
 
 test("reset and export keep the files, and grade does not read them", async () => {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest"
 import { parseDocument } from "../../book/markdown.ts"
 import { editorPages } from "../../editor/build/course-files.ts"
 import { looksLikeCommand, parseCommand } from "../../editor/commands.ts"
-import { isEditable } from "../../editor/projects.ts"
+import { isEditable } from "../../course/editor-projects.ts"
 import { withCommandName } from "../../editor/command-names.ts"
 
 function commandsInLessons(): readonly string[] {
@@ -29,6 +29,7 @@ test.each([
   ["npx workshop test 6e.13 --seed 3000", { kind: "test", project: 6, only: ["6e.13"], seed: 3000, on: "mine" }],
   ["npx workshop test 6 --test 6e.13 --seed 3", { kind: "test", project: 6, only: ["6e.13"], seed: 3 }],
   ["npx workshop test 5 --on\n  reference", { kind: "test", project: 5, only: [], on: "reference" }],
+  ["npx workshop search", { kind: "search", servers: undefined, seed: undefined, schedules: undefined }],
   ["npx workshop search --servers 4 --seed 7", { kind: "search", servers: 4, seed: 7, schedules: undefined }],
   ["npx workshop simulate --seconds 5 --faults none", { kind: "simulate", seconds: 5, faults: "none", seed: 1 }],
   ["npx workshop lab leader-completeness", { kind: "lab", name: "leader-completeness" }],

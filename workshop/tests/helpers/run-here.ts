@@ -81,6 +81,9 @@ export function expectUsageError(command: string, output: string | RegExp, run =
   return expectExit(command, exitCodes.usageError, output, run)
 }
 
+/** Matches the verdict on a search that has found nothing, in fewer tries than a pass needs. */
+export const tooFewTries = /Too little was tested: [^✔]* too few to mean much/
+
 /** Splits a command into its words. The path of this repository stays whole, even if it has a space. */
 export function splitAtSpaces(command: string): readonly string[] {
   const placeholder = "<root>"

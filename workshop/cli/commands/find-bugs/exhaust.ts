@@ -2,7 +2,7 @@
 import type { Bounds, Exhausted, Violation } from "../../../../projects/08-testing/contract.ts"
 import { testingStage } from "../../../course/stages.ts"
 import { print, progressLine } from "../../../lib/text/output.ts"
-import { bold, count, red, wrapForTerminal } from "../../../lib/text/style.ts"
+import { bold, count, formatList, red, wrapForTerminal } from "../../../lib/text/style.ts"
 import { withRaft, type ToolChoice } from "../../../raft/under-test/with-raft.ts"
 import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
 import { loadTesting } from "../../../raft/loader/loader.ts"
@@ -20,7 +20,7 @@ const loadTool = (source: CodeSource) => loadTesting(source)
 
 /**
  * `workshop exhaust`: the model checker. It tries every schedule within the bounds.
- * @returns false if a property is violated, or if no leader was ever elected, so that nothing was tested
+ * @returns false if a property is violated, or if too little was tested
  */
 export async function exhaust(options: ExhaustOptions): Promise<boolean> {
   const heading = `Exhaustive search · ${options.servers} servers`
@@ -32,12 +32,12 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
     const explored = `${count(result.states, "state")} up to depth ${result.depth}, in ${seconds.toFixed(1)} s`
     if (!result.found) {
       const reach = options.rounds ? "that whole rounds reach " : ""
-      const all = result.complete
-        ? `These are all the states ${reach}within the bounds: no violation`
-        : "There are more states, but no violation so far"
-      const hasTestedAnything = printNoViolation(`${explored}. ${all}.`, result.never)
+      const text = result.complete
+        ? `No violation with ${describeBounds(options)}. These are all the states ${reach}within the bounds: ${explored}.`
+        : `No violation so far with ${describeBounds(options)}. There are more states than these ${explored}.`
+      const passes = printNoViolation(text, { never: result.never }, chosen, "The bounds may be too small for that.")
       if (chosen.advice !== undefined) printWarning(chosen.advice)
-      return hasTestedAnything
+      return passes
     }
 
     chosen.confirmResult()
@@ -49,6 +49,12 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
     printFound(chosen, testing, result.found, options)
     return false
   })
+}
+
+function describeBounds({ servers, terms, entries, messages, crashes, rounds }: ExhaustOptions): string {
+  const inFlight = rounds ? [] : [`${count(messages, "message")} in flight`]
+  const limits = [count(terms, "term"), `${entries} ${entries === 1 ? "entry" : "entries"}`, ...inFlight]
+  return `${count(servers, "server")} and at most ${formatList([...limits, `${crashes} ${crashes === 1 ? "crash" : "crashes"}`])}`
 }
 
 function runModelChecker(options: ExhaustOptions, { raft }: ChosenRaft, testing: TestingWithInvariants): Exhausted {

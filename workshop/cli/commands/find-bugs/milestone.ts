@@ -7,24 +7,10 @@ import { findMilestone, type Milestone } from "../../../raft/program/milestones.
 
 export const formatMilestone = ({ n, title }: Milestone): string => `Milestone ${n}: ${title}`
 
-interface MilestoneResult {
-  readonly passes: boolean
-  /** The option with which the user has asked for fewer tries than the milestone needs, if they have. */
-  readonly shortenedBy: string | undefined
-}
-
 /** Prints whether a milestone is reached, and what comes next. */
-export function printMilestone(
-  { n }: Milestone,
-  { passes, shortenedBy }: MilestoneResult,
-  choice: ProgramChoice,
-): void {
+export function printMilestone({ n }: Milestone, passes: boolean, choice: ProgramChoice): void {
   if (!passes) {
     print(`\n${bold(red(`Milestone ${n} is not reached yet.`))}`)
-    return
-  }
-  if (shortenedBy !== undefined) {
-    print(`\n${wrap(`Nothing has failed, but milestone ${n} needs more tries. Leave out ${shortenedBy}.`, 0)}`)
     return
   }
 

@@ -7,38 +7,69 @@ import { isEdgeCaseSeed } from "../../../raft/wrappers/edge-case-clusters.ts"
 import { kindOf } from "../../../raft/under-test/findings.ts"
 import type { Effort } from "./effort.ts"
 
+type Target = Pick<SearchOptions, "raft" | "properties">
+
 /** About how long one batch of schedules takes. */
 const batchMs = 200
+
+/** A search that is paused makes this many more schedules first. No batch is longer, so that the number is exact. */
+const schedulesBeforePause = 300
 
 /** The summary shows a rate only after this many milliseconds. Before that, the rate would be mostly noise. */
 const minMsForRate = 50
 
-/** Runs the fuzzer with one seed after another, and shows its progress. */
+/** Says how much these searches have tried together, and in what time. */
+export function formatSummary(searches: readonly RandomSearch[]): string {
+  const schedules = searches.reduce((sum, search) => sum + search.schedules, 0)
+  const actions = searches.reduce((sum, search) => sum + search.actions, 0)
+  const ms = performance.now() - Math.min(...searches.map(({ started }) => started))
+
+  const perSecond = Math.round((actions / ms) * 1000)
+  const rate = ms < minMsForRate ? "" : `, ${perSecond.toLocaleString("en-US")} per second`
+  return `${count(schedules, "schedule")} (${count(actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
+}
+
+/** Runs the fuzzer on clusters of one size, with one seed after another, and shows its progress. */
 export class RandomSearch {
+  readonly servers: number
+  readonly seed: number
   readonly effort: Effort
   readonly line = progressLine()
+  readonly started = performance.now()
   /** The kinds of violation that have been found: see `kindOf`. */
   readonly kinds = new Set<string>()
   /** The seed that is being tried. */
   currentSeed = 0
   schedules = 0
+  actions = 0
   /** The situations, such as "a leader is elected", that have not occurred in any schedule so far. */
   never: readonly string[] | undefined
-  #actions = 0
-  readonly #started = performance.now()
+  #pauseAt = Infinity
 
-  constructor(effort: Effort) {
+  constructor({ servers, seed }: Pick<SearchOptions, "servers" | "seed">, effort: Effort) {
+    this.servers = servers
+    this.seed = seed
     this.effort = effort
+  }
+
+  get hasEffortLeft(): boolean {
+    return this.schedules < this.effort.maxTries && !this.effort.isOver()
+  }
+
+  /** Lets the current call of `findings` end after a few hundred more schedules. Another call goes on from there. */
+  pauseSoon(): void {
+    this.#pauseAt = Math.min(this.#pauseAt, this.currentSeed - this.seed + schedulesBeforePause)
   }
 
   /**
    * Yields the first violation of each kind. It searches in batches, since project 8's `search` cannot be told to stop.
    * The result does not depend on the sizes of the batches.
    */
-  *findings(testing: Testing, options: SearchOptions, allowsEdgeCases: boolean): Generator<Found, undefined> {
+  *findings(testing: Testing, options: Target, allowsEdgeCases: boolean): Generator<Found, undefined> {
+    this.#pauseAt = Infinity
     let isScheduleOwed = true // the first schedule, and one that is tried again, run even if the effort is used up
 
-    while (isScheduleOwed || this.#hasEffortLeft()) {
+    while (isScheduleOwed || (this.hasEffortLeft && this.schedules < this.#pauseAt)) {
       isScheduleOwed = false
       const found = this.#searchBatch(testing, options, allowsEdgeCases)
       if (!found || this.kinds.has(kindOf(found.violation))) continue
@@ -54,29 +85,21 @@ export class RandomSearch {
     this.line.clear()
   }
 
-  formatSummary(): string {
-    const ms = performance.now() - this.#started
-    const perSecond = Math.round((this.#actions / ms) * 1000)
-    const rate = ms < minMsForRate ? "" : `, ${perSecond.toLocaleString("en-US")} per second`
-    return `${count(this.schedules, "schedule")} (${count(this.#actions, "action")}, ${(ms / 1000).toFixed(1)} s${rate})`
-  }
-
   #formatProgress(tried: number): string {
-    return `${tried.toLocaleString("en-US")} of at most ${count(this.effort.maxTries, "schedule")}`
+    const most = count(this.effort.maxTries, "schedule")
+    return `${count(this.servers, "server")}: ${tried.toLocaleString("en-US")} of at most ${most}`
   }
 
-  #hasEffortLeft(): boolean {
-    return this.schedules < this.effort.maxTries && !this.effort.isOver()
-  }
-
-  #searchBatch(testing: Testing, options: SearchOptions, allowsEdgeCases: boolean): Found | null {
-    const seed = options.seed + this.schedules
+  #searchBatch(testing: Testing, options: Target, allowsEdgeCases: boolean): Found | null {
+    const { servers } = this
+    const seed = this.seed + this.schedules
     this.currentSeed = seed
 
-    const { raft } = withClusterForSeed({ raft: options.raft, allowsEdgeCases }, options.servers, seed)
+    const { raft } = withClusterForSeed({ raft: options.raft, allowsEdgeCases }, servers, seed)
     const { found, schedules, actions, never } = testing.search({
       ...options,
       raft,
+      servers,
       seed,
       schedules: this.#batchSize(seed),
       onProgress: (batch) => {
@@ -86,18 +109,18 @@ export class RandomSearch {
     })
 
     this.schedules += Math.max(1, schedules)
-    this.#actions += actions
+    this.actions += actions
     this.never = never.filter((name) => this.never?.includes(name) ?? true)
     return found
   }
 
   /** As many schedules as fit in `batchMs`, at the rate so far. */
   #batchSize(firstSeed: number): number {
-    const elapsedMs = performance.now() - this.#started + 1
+    const elapsedMs = performance.now() - this.started + 1
     const size = Math.max(1, Math.floor((batchMs * this.schedules) / elapsedMs))
 
     // Each edge-case seed has a cluster of its own, so it cannot share a batch.
     if (isEdgeCaseSeed(firstSeed) || isEdgeCaseSeed(firstSeed + size)) return 1
-    return Math.min(size, this.effort.maxTries - this.schedules)
+    return Math.min(size, schedulesBeforePause, Math.min(this.effort.maxTries, this.#pauseAt) - this.schedules)
   }
 }

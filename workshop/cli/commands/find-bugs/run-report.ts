@@ -7,7 +7,10 @@ import { legend } from "../../../raft/simulation/table.ts"
 import { parseEvent, type SimulationVerdict } from "../../../raft/simulation/runs.ts"
 import { print } from "../../../lib/text/output.ts"
 import { count, dim, green, icon, red, wrap, wrapForTerminal } from "../../../lib/text/style.ts"
+import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
+import { isStuck, type Tested } from "../../../raft/under-test/enough-tested.ts"
 import { printWarning } from "./effort.ts"
+import { printNoViolation } from "./verdict.ts"
 
 const timelineRows = 30
 const maxListedElections = 8
@@ -29,18 +32,30 @@ export function printRun(verdict: SimulationVerdict, trace: string | undefined):
   if (trace !== undefined) print(`${dim("trace".padEnd(labelWidth))}${trace}: the hash is the SHA-256 of this file`)
 }
 
-export function printVerdict({ problems: wrong, slow, notLive }: SimulationVerdict): void {
-  const [failure, ...details] = wrong
-  if (failure === undefined) {
-    const live =
-      notLive === null ? "Safe, live and linearizable." : `Safe and linearizable. Liveness was not checked: ${notLive}.`
-    print(`\n${icon.pass} ${green(slow === null ? live : "Safe and linearizable.")}`)
-  } else {
-    print(`\n${icon.fail} ${red(failure)}`)
+/** @returns whether the run is a pass */
+export function printVerdict(verdict: SimulationVerdict, tested: Tested, chosen: ChosenRaft): boolean {
+  const { problems, slow, result } = verdict
+  const [failure, ...details] = problems
+  print("")
+
+  if (failure !== undefined) {
+    print(`${icon.fail} ${red(failure)}`)
     for (const detail of details) print(`  ${wrap(detail, 2)}`)
+    if (slow !== null) printWarning(slow)
+    return false
   }
 
-  if (slow !== null) printWarning(failure === undefined ? `${slow} ${notJudged}` : slow)
+  const text = isStuck(tested) ? "This run had no violation." : green(describePass(verdict))
+  const whyStuck = result.history.length === 0 ? "No client sent a request: is the simulation too short?" : undefined
+  const passes = printNoViolation(text, tested, chosen, whyStuck)
+  if (slow !== null) printWarning(`${slow} ${notJudged}`)
+  return passes
+}
+
+function describePass({ slow, notLive }: SimulationVerdict): string {
+  if (slow !== null) return "Safe and linearizable."
+  if (notLive !== null) return `Safe and linearizable. Liveness was not checked: ${notLive}.`
+  return "Safe, live and linearizable."
 }
 
 function formatStatistics(statistics: Statistics, hash: string): string {

@@ -41,17 +41,15 @@ import { bold, clip, count, cyan, dim, red, wrap } from "../../../lib/text/style
 import {
   announceEdgeCases,
   type Effort,
-  enoughTries,
-  firstRound,
   printBrokenInvariant,
   printCoverage,
-  printNothingFound,
   printStoppedEarly,
   printWarning,
-  type Round,
-  secondRound,
+  TimeLimit,
   type ViolationListener,
 } from "./effort.ts"
+import { printNoViolation } from "./verdict.ts"
+import { enoughTries } from "../../../raft/under-test/enough-tested.ts"
 import { isUnwritten } from "../../../course/unwritten.ts"
 
 interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest, ViolationListener {
@@ -63,10 +61,7 @@ interface SimulateOptions extends Omit<ToolChoice, "servers">, SimulationRequest
 
 const defaultSeeds = 1_000
 
-/**
- * If the hunts find nothing, more follow in edge-case clusters (see `announceEdgeCases`): one there for this many
- * ordinary hunts.
- */
+/** If the hunts find nothing, more follow in edge-case clusters: one there for this many ordinary hunts. */
 const huntsPerEdgeCase = 3
 
 const loadTool = (source: CodeSource, { raft }: ChosenRaft) => loadSimulation(source, raft)
@@ -77,13 +72,14 @@ interface Tools extends Pick<SimulationSetup, "simulation" | "hunting"> {
 
 /**
  * `workshop simulate`: runs one deterministic simulation with fault injection, or several until one fails. True if none
- * fails. A Raft behind `--program` goes through the checklist first, since a simulation cannot fail it for being stuck.
+ * fails, and enough was tested. A Raft behind `--program` goes through the checklist first, since a simulation cannot
+ * fail it for being stuck.
  */
 export async function simulate(given: SimulateOptions): Promise<boolean> {
   // A command that reproduces one run has `--faults`. It needs `--milestone` only to choose the Raft.
   const named = milestoneFor("simulate", given.milestone)
   const milestone = given.faults === undefined ? named : undefined
-  const seeds = given.seeds ?? enoughTries.runs
+  const seeds = given.seeds ?? enoughTries.run
   const options = resolveOptions(milestone ? { ...given, untilFailure: true, seeds } : given)
   const heading = milestone ? formatMilestone(milestone) : formatHeading(options)
   const choice = { ...options, servers: options.servers ?? usualServers }
@@ -94,8 +90,7 @@ export async function simulate(given: SimulateOptions): Promise<boolean> {
     const passes =
       runChecklist(chosen, testing, options) && simulateAll(options, chosen, { simulation, hunting, testing })
 
-    const shortenedBy = seeds < enoughTries.runs ? "--seeds" : undefined
-    if (milestone) printMilestone(milestone, { passes, shortenedBy }, given)
+    if (milestone) printMilestone(milestone, passes, given)
     return passes
   })
 }
@@ -104,47 +99,55 @@ function simulateAll(options: SimulateOptions, chosen: ChosenRaft, tools: Tools)
   const note = hasHunts(options) ? describeHunts(options) : whyFewerFaults(planRun(options, options.seed, false))
   if (note !== null) print(`${dim(wrap(note, 0))}\n`)
 
-  const round = firstRound(options, chosen, { asked: options.seeds, usual: defaultSeeds })
-  return simulateWith(options, chosen, tools, round)
+  if (options.untilFailure) return simulateUntilFailure(options, chosen, tools)
+
+  const tried = runSeeds(options, chosen, tools, { maxTries: 1, isOver: () => true })
+  return reportLastRun(tried, options, chosen, tools)
 }
 
-/** Makes one round of runs and prints their result. Returns true if none failed. */
-function simulateWith(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, round: Round): boolean {
-  const { seed, untilFailure } = options
+/** Tries one seed after another, and prints the verdict. True if it is a pass. */
+function simulateUntilFailure(options: SimulateOptions, chosen: ChosenRaft, tools: Tools): boolean {
+  const { seed, seeds = defaultSeeds } = options
   const started = performance.now()
-  const tried = runSeeds(options, chosen, tools, round)
-  chosen.confirmResult()
+  const time = new TimeLimit(options, chosen, options.seeds)
 
-  const { found, last, slow } = tried
-  if (found) requireWrittenTools(found)
-  if (!untilFailure || found) {
-    if (untilFailure) print(`${red(bold("Found"))} with seed ${last.seed}, after ${formatEffort(tried, started)}.\n`)
-    reportLastRun(tried, options, chosen, tools)
-    return found === null
+  const tried = tryRound(options, chosen, tools, time.forOrdinaryTries(seeds))
+  if (tried.found) return false
+
+  let text = `${formatEffort(tried, started)}: no failures.`
+  const edgeCases = Math.floor(tried.hunts / huntsPerEdgeCase)
+  if (time.edgeCaseSeed !== undefined && edgeCases > 0) {
+    announceEdgeCases()
+    const edgeCaseOptions = { ...options, faults: "nemesis", seed: time.edgeCaseSeed } as const
+    const { found, hunts } = tryRound(edgeCaseOptions, chosen, tools, time.forEdgeCases(edgeCases))
+    if (found) return false
+    text += ` Nor was there one in ${count(hunts, "edge-case cluster")}.`
   }
 
+  const { last, never, slow } = tried
   const runs = tried.hunts + tried.longRuns
-  printNothingFound(`${formatEffort(tried, started)}: no failures.`, {
-    unit: "runs",
-    count: round.earlier?.tries ?? runs,
-  })
+  const passes = printNoViolation(text, { never, tries: { unit: "run", count: runs } }, chosen)
   if (tried.hunts === 0 && last.notLive !== null) printWarning(`Liveness was not checked: ${last.notLive}.`)
   printSlowSeeds(slow, options, chosen)
   printCoverage(chosen.program)
 
-  const seedsLeft = seed + round.maxTries - 1 - last.seed
-  const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.repeatOptions} --until-failure`
-  const goOn =
-    round.earlier?.goOn ?? (seedsLeft > 0 ? `${command} --seed ${last.seed + 1} --seeds ${seedsLeft}` : undefined)
-
-  const edgeCase = announceEdgeCases(chosen, seed, tried.hunts / huntsPerEdgeCase)
-  if (edgeCase) {
-    const next = secondRound(round, { tries: runs, goOn }, edgeCase.count)
-    return simulateWith({ ...options, faults: "nemesis", seed: edgeCase.seed }, chosen, tools, next)
+  if (runs < seeds) {
+    const command = `npx workshop simulate${formatGivenOptions(options)}${chosen.repeatOptions} --until-failure`
+    printStoppedEarly(`${command} --seed ${seed + runs} --seeds ${seeds - runs}`)
   }
+  return passes
+}
 
-  if (goOn !== undefined) printStoppedEarly(goOn)
-  return true
+/** Makes runs until one fails, and prints that one. */
+function tryRound(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, effort: Effort): SeedSearchResult {
+  const started = performance.now()
+  const tried = runSeeds(options, chosen, tools, effort)
+
+  if (tried.found) {
+    print(`${red(bold("Found"))} with seed ${tried.last.seed}, after ${formatEffort(tried, started)}.\n`)
+    reportLastRun(tried, options, chosen, tools)
+  }
+  return tried
 }
 
 function printSlowSeeds(seeds: readonly number[], options: SimulateOptions, chosen: ChosenRaft): void {
@@ -158,28 +161,29 @@ function printSlowSeeds(seeds: readonly number[], options: SimulateOptions, chos
 const formatRunCommand = (plan: RunPlan, seed: number, { repeatOptions }: ChosenRaft): string =>
   `npx workshop simulate ${formatPlan(plan)}${repeatOptions} --seed ${seed}`
 
+/** Prints a run and its verdict. True if that is a pass. */
 function reportLastRun(
-  { found, last }: SeedSearchResult,
+  { found, last, never }: SeedSearchResult,
   options: SimulateOptions,
   chosen: ChosenRaft,
   tools: Tools,
-): void {
+): boolean {
   const subject = withClusterForSeed(chosen, last.plan.servers, last.seed)
   if (subject.edgeCase !== undefined) printWarning(subject.edgeCase)
   printRun(last, options.trace)
-  printVerdict(last)
+  const passes = printVerdict(last, { never }, chosen)
 
   print(`${dim("To reproduce:")} ${cyan(formatRunCommand(last.plan, last.seed, chosen))}`)
 
   if (found) {
     options.onViolation?.(found.problems.join("\n"))
     printCounterexample(found, tools.testing, subject, { ...options, servers: found.plan.servers })
-    return
+    return false
   }
 
-  if (last.result.history.length === 0) printWarning("No client sent a request: is the simulation too short?")
   printCoverage(chosen.program)
   if (chosen.program) printWarning("This was a single run. `search` finds many bugs that it misses.")
+  return passes
 }
 
 /** The properties that a run checks. */
@@ -228,6 +232,9 @@ function runSeeds(options: SimulateOptions, chosen: ChosenRaft, tools: Tools, ef
   const raft = program ? withRegularSnapshots(chosen.raft) : chosen.raft
   const tried = testing.searchSafetyThenInvariants(raft, searchFor, onBrokenInvariant)
   line.clear()
+
+  chosen.confirmResult()
+  if (tried.found) requireWrittenTools(tried.found)
   return tried
 }
 

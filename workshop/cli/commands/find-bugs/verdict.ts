@@ -1,12 +1,21 @@
-/** How `search` and `exhaust` print what they have found, or that they have found nothing. */
+/** How `search`, `exhaust` and `simulate` print what they have found, or that they have found nothing. */
 import type { Found, Project as Testing, Violation } from "../../../../projects/08-testing/contract.ts"
+import { formatProjects } from "../../../course/stages.ts"
 import { print } from "../../../lib/text/output.ts"
-import { bold, icon, red, wrap } from "../../../lib/text/style.ts"
+import { bold, count, icon, red, wrap } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import type { ChosenRaft } from "../../../raft/under-test/choose.ts"
+import {
+  describeTooLittle,
+  enoughTries,
+  isStuck,
+  isTooFew,
+  type Tested,
+  type Tries,
+} from "../../../raft/under-test/enough-tested.ts"
 import type { ToolChoice } from "../../../raft/under-test/with-raft.ts"
 import { isDeterministic, type SceneLabels } from "../../../raft/scenes/saved-scenes.ts"
-import { printNothingFound, printWarning, type TryCount } from "./effort.ts"
+import { printWarning } from "./effort.ts"
 import { printTrace } from "./print-trace.ts"
 
 /**
@@ -39,29 +48,48 @@ export function printFound(
 }
 
 /**
- * The situation that a search must reach at least once. Without a leader nothing is committed, so finding no violation
- * means nothing.
+ * Prints the verdict of a tool that has found no violation, which is a pass only if enough was tested.
+ * @param text  says what was tried, and that nothing was found
+ * @param whyStuck  a cause that only this tool can have, if no leader was elected or no entry committed
+ * @returns whether it is a pass
  */
-export const leaderElected = "a leader is elected"
-
-/**
- * Prints that no violation was found, and which situations were never tested.
- * @param never  the situations that did not occur in any schedule
- * @param tried  for a random search
- * @returns whether the search tested anything
- */
-export function printNoViolation(text: string, never: readonly string[], tried?: TryCount): boolean {
-  if (never.includes(leaderElected)) {
-    const why =
-      "no leader was ever elected. Does any server become a candidate, and do the others reply? Or are the bounds too small for an election?"
-    print(`${icon.fail} ${wrap(text, 2)}`)
-    print("  " + wrap(`${red("But nothing was tested:")} ${why}`, 2))
-    return false
+export function printNoViolation(text: string, tested: Tested, chosen: ChosenRaft, whyStuck?: string): boolean {
+  const tooLittle = describeTooLittle(tested)
+  if (tooLittle === undefined) {
+    print(`${icon.pass} ${wrap(text, 2)}`)
+    printUntested("These cases", tested.never)
+    return true
   }
 
-  if (tried) printNothingFound(text, tried)
-  else print(`${icon.pass} ${wrap(text, 2)}`)
+  const { tries } = tested
+  const causes = isStuck(tested) ? [describeUnfinished(chosen), whyStuck] : []
+  const paragraphs = [text, ...causes, tries && isTooFew(tries) ? describeHowToTryMore(tries) : undefined]
 
-  if (never.length > 0) printWarning(`These cases never occurred, so they were not tested: ${never.join("; ")}.`)
-  return true
+  print(`${icon.fail} ${wrap(`${red("Too little was tested:")} ${tooLittle}.`, 2)}`)
+  for (const paragraph of paragraphs) {
+    if (paragraph !== undefined) print(`  ${wrap(paragraph, 2)}`)
+  }
+  return false
+}
+
+/** @param which  the beginning of the sentence, such as "These cases" */
+export function printUntested(which: string, never: readonly string[]): void {
+  if (never.length > 0) printWarning(`${which} never occurred, so they were not tested: ${never.join("; ")}.`)
+}
+
+function describeUnfinished({ unfinished = [] }: ChosenRaft): string | undefined {
+  const latest = unfinished.at(-1)
+  if (!latest) return undefined
+
+  const [have, their] = unfinished.length === 1 ? ["has", "its"] : ["have", "their"]
+  return (
+    `Your ${formatProjects(unfinished)} ${have} not passed ${their} tests yet, and a part that is half written can ` +
+    `stop the whole cluster. To see what is missing: npx workshop test ${latest.n}`
+  )
+}
+
+function describeHowToTryMore({ unit }: Tries): string {
+  const enough = enoughTries[unit]
+  const option = unit === "schedule" ? "--schedules" : "--seeds"
+  return `Even a well-known bug may need ${count(enough, unit)}. With ${option} ${enough}, that many are tried, however long it takes.`
 }

@@ -16,7 +16,7 @@ import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
 import { applyEdits } from "../../../test-runner/suite/mutants.ts"
-import { exitCodes, expectExit, runInProcess } from "../../helpers/run-here.ts"
+import { tooFewTries, exitCodes, expectExit, runInProcess } from "../../helpers/run-here.ts"
 import { isInstalled } from "../../helpers/fixtures.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { unwrap } from "../../helpers/text.ts"
@@ -129,6 +129,17 @@ export async function expectFinding(program: string, words: string, property: st
 
   expect(violation.property).toContain(property)
   expect(withoutFolders(`${violation.property}: ${violation.what}`)).toMatchSnapshot()
+  return out
+}
+
+/**
+ * Makes a search that finds nothing. To save time, it is too short for a pass.
+ * @returns what the search prints
+ */
+export async function expectNothingFound(program: string, words: string, output: string | RegExp): Promise<string> {
+  const out = await runWithProgram(program, words, exitCodes.failure, output)
+
+  expect(out.replace(/\s+/g, " ")).toMatch(tooFewTries)
   return out
 }
 

@@ -4,6 +4,7 @@ import { explainStep } from "../../../lab/trace/explanation.ts"
 import { findingsIn } from "../../../lab/verdict/findings.ts"
 import { describeViolation } from "../../../lab/verdict/wording.ts"
 import { scenarios } from "../../../raft/program/checklist/scenarios.ts"
+import { milestones } from "../../../raft/program/milestones.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { parseActions } from "../../../raft/scenes/notation.ts"
@@ -11,7 +12,7 @@ import { statesFromRecords } from "../../../raft/scenes/replay.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { exitCodes, expectUsageError } from "../../helpers/run-here.ts"
 import { unwrap } from "../../helpers/text.ts"
-import { runWithProgram } from "./adapters.ts"
+import { expectNothingFound, runWithProgram } from "./adapters.ts"
 import {
   answerWith,
   commitsOldEntry,
@@ -28,13 +29,15 @@ const { success, failure } = exitCodes
 const notReachedIn = (out: string): readonly string[] => out.match(/^· .*\n.*/gm)?.map(unwrap) ?? []
 
 test.for(Object.entries(correctDesigns))("no scenario fails a Raft that %s", async ([, edits]) => {
-  const out = await runWithProgram(answerWith(...edits), "search --schedules 1", success, "1 schedule")
+  const out = await expectNothingFound(answerWith(...edits), "search --schedules 1", "1 schedule")
   expect(notReachedIn(out)).toMatchSnapshot()
 })
 
 test.for(mistakes)("a Raft that $behaviour fails, and the lab shows it", async ({ milestone, scenario, edits }) => {
   const program = answerWith(...edits)
-  await runWithProgram(program, `search --milestone ${milestone - 1} --schedules 1`, success, "ilestone")
+  const earlier = `search --milestone ${milestone - 1} --schedules 1`
+  if (milestone - 1 === milestones.adapter.n) await runWithProgram(program, earlier, success, "is reached")
+  else await expectNothingFound(program, earlier, "no violation")
 
   const out = await runWithProgram(program, `search --milestone ${milestone}`, failure, `lab ${scenario} --program`)
   const opened = openProgram({ program, milestone })
@@ -102,7 +105,7 @@ test("every scenario is needed for some mistake", () => {
 })
 
 test.for([1, 2, 3, 4, 6, 7])("--servers %i is the size of every cluster", async (servers) => {
-  const out = await runWithProgram(answerWith(), `search --servers ${servers} --schedules 1`, success, "1 schedule")
+  const out = await expectNothingFound(answerWith(), `search --servers ${servers} --schedules 1`, "1 schedule")
   const otherReasons = notReachedIn(out).filter((line) => !/at least \d servers/.test(line))
 
   expect(otherReasons).toEqual([])
@@ -124,8 +127,12 @@ test("a milestone is reached only with all its tries, and by its own command", a
   const program = answerWith()
 
   await runWithProgram(program, "search --milestone 2 --servers 2", success, /2 is reached.* --milestone 3/)
-  await runWithProgram(program, "search --milestone 5 --schedules 1", success, /with 5 servers.*Leave out --schedules/)
-  await runWithProgram(program, "simulate --milestone 6 --seeds 1", success, "Leave out --seeds")
+  await expectNothingFound(
+    program,
+    "search --milestone 5 --schedules 1",
+    /1 had 5.* With --schedules 200.* not reached/,
+  )
+  await expectNothingFound(program, "simulate --milestone 6 --seeds 1", /With --seeds 50.* not reached/)
 
   await expectUsageError("search --milestone 6", "npx workshop simulate --milestone 6")
   await expectUsageError("simulate --milestone 3", "npx workshop search --milestone 3")

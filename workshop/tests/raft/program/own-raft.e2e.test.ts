@@ -12,6 +12,7 @@ import { exitCodes, expectUsageError, runInProcess } from "../../helpers/run-her
 import { makeFolder } from "../../helpers/folder.ts"
 import { unwrap } from "../../helpers/text.ts"
 import {
+  expectNothingFound,
   etcdAdapter,
   expectFinding,
   inAdapter,
@@ -106,7 +107,7 @@ const pythonBugs = [
 describe("the Python adapter", () => {
   test("raises no alarm, and the verdict says what was tested", async (context) => {
     const program = pythonAdapter(context)
-    const searched = await runWithProgram(program, "search --schedules 10", exitCodes.success, "`base`")
+    const searched = await expectNothingFound(program, "search --schedules 10", "`base`")
     const simulated = await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")
 
     // One item is about snapshots, and five about what is never tested.
@@ -116,7 +117,7 @@ describe("the Python adapter", () => {
 
   test("may give the index of each command that it applies", async (context) => {
     const program = pythonAdapter(context, appliesWithIndex("self.decided + 1"))
-    const out = await runWithProgram(program, "search --schedules 3", exitCodes.success, "3 schedules")
+    const out = await expectNothingFound(program, "search --schedules 3", "3 schedules")
 
     expect(out).not.toContain("`apply`") // it would be listed as not tested
   })
@@ -165,12 +166,7 @@ describe("the design of a Raft", () => {
       exitCodes.failure,
       "AssertionError",
     )
-    await runWithProgram(
-      pythonAdapter(context, inOrder),
-      "search --schedules 3 --ordered",
-      exitCodes.success,
-      "3 schedules",
-    )
+    await expectNothingFound(pythonAdapter(context, inOrder), "search --schedules 3 --ordered", "3 schedules")
   })
 
   test("a Raft is spared the events that its design may rule out", async (context) => {
@@ -180,14 +176,14 @@ describe("the design of a Raft", () => {
       context,
       inAdapter("    def handle(self, call):\n", `    def handle(self, call):\n${fussy}`),
     )
-    await runWithProgram(program, "search --schedules 3", exitCodes.success, "3 schedules")
+    await expectNothingFound(program, "search --schedules 3", "3 schedules")
   })
 })
 
 describe("the Go adapter", () => {
   test("raises no alarm, although the log starts with a snapshot and the commit index is saved lazily", async (context) => {
     const program = etcdAdapter(context, "none")
-    const searched = await runWithProgram(program, "search --schedules 15", exitCodes.success, "`reset`")
+    const searched = await expectNothingFound(program, "search --schedules 15", "`reset`")
     expect(searched).not.toContain("`base`") // it would be listed as not tested
 
     await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")

@@ -24,7 +24,7 @@ test("if the adapter reports every field, and the runs have reached only some si
 
 test("the last milestone says what has been achieved, and leads to the lab and to three processes", async () => {
   const { out } = await capture(() => {
-    printMilestone(milestones.clients, { passes: true, shortenedBy: undefined }, { milestone: milestones.clients.n })
+    printMilestone(milestones.clients, true, { milestone: milestones.clients.n })
     return Promise.resolve()
   })
 

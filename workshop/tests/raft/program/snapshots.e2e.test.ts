@@ -4,6 +4,7 @@
  */
 import { expect, test } from "vitest"
 import {
+  expectNothingFound,
   actionsIn,
   expectFinding,
   inAdapter,
@@ -110,22 +111,12 @@ test("a search names each invariant that it saw broken, and puts a forgotten vot
 })
 
 test("a correct Raft raises no alarm, even if it gives no term and no index", async (context) => {
-  const out = await runWithProgram(
-    pythonAdapter(context, ...withSnapshots),
-    "search --schedules 8",
-    exitCodes.success,
-    "8 schedules",
-  )
+  const out = await expectNothingFound(pythonAdapter(context, ...withSnapshots), "search --schedules 8", "8 schedules")
 
   expect(untestedIn(out).filter((item) => item.includes("snapshot"))).toEqual([])
 
   const terse = [inCompacting(', "term": peer.epoch_before(peer.base)', ""), inCompacting('"index": length, ', "")]
-  await runWithProgram(
-    pythonAdapter(context, ...withSnapshots, ...terse),
-    "search --schedules 5",
-    exitCodes.success,
-    "5 schedules",
-  )
+  await expectNothingFound(pythonAdapter(context, ...withSnapshots, ...terse), "search --schedules 5", "5 schedules")
 })
 
 const compactsAtOnce = inCompacting(
@@ -165,7 +156,7 @@ const busyServers = [
 for (const { behaviour, servers, edits } of busyServers) {
   test(`no alarm for a server that ${behaviour} in the call in which it compacts`, async (context) => {
     const program = pythonAdapter(context, ...withSnapshots, compactsAtOnce, ...edits)
-    await runWithProgram(program, `search --schedules 6 --servers ${servers}`, exitCodes.success, "6 schedules")
+    await expectNothingFound(program, `search --schedules 6 --servers ${servers}`, "6 schedules")
   })
 }
 

@@ -12,6 +12,7 @@ import { openProgram } from "../../../raft/program/index.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { exitCodes, expectFailure, expectSuccess } from "../../helpers/run-here.ts"
 import {
+  expectNothingFound,
   actionsIn,
   expectFinding,
   expectSameInLab,
@@ -118,7 +119,7 @@ test("a server that has had a choice may append a command after the call propose
     ),
   )
 
-  const out = await runWithProgram(program, "search --schedules 5", exitCodes.success, "5 schedules")
+  const out = await expectNothingFound(program, "search --schedules 5", "5 schedules")
   expect(out).not.toContain("`choices`") // it would be listed as not tested if no choice had been made
 })
 
@@ -128,7 +129,7 @@ test("a program is started again when it asks for that, and its servers go on", 
     '    call = json.loads(line)\n    age = globals().get("age", 0) + 1\n    assert age < 700\n',
   )
   const program = pythonAdapter(context, wearsOut, inReply('"retire": age > 350'))
-  await runWithProgram(program, "search --schedules 5", exitCodes.success, "5 schedules")
+  await expectNothingFound(program, "search --schedules 5", "5 schedules")
 })
 
 describe("a candidate that has lost, and gives up its own vote,", () => {
@@ -139,7 +140,7 @@ describe("a candidate that has lost, and gives up its own vote,", () => {
 
   test('gets a warning; and "" is no vote', async (context) => {
     const program = pythonAdapter(context, givesUp, inAdapter("self.peer.backed,", 'self.peer.backed or "",'))
-    const out = await runWithProgram(program, "search --schedules 5", exitCodes.success, "5 schedules")
+    const out = await expectNothingFound(program, "search --schedules 5", "5 schedules")
 
     expect(out.split("\n! ").at(-1)).toMatch(/vote[^]*Figure 2/)
   })
@@ -166,7 +167,7 @@ test("after a broken invariant, a search looks for a safety violation until its 
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
   onTestFinished(() => clock.mockRestore())
 
-  const verdict = / actions, ([6-9]\d|\d{3})\.\d s.*--keep-going.*npx workshop search/
+  const verdict = /Found the violated invariant.* actions, ([6-9]\d|\d{3})\.\d s/
   await runWithProgram(pythonAdapter(context, forgets), "search --servers 2", exitCodes.failure, verdict)
 })
 
@@ -192,7 +193,7 @@ describe("--keep-going", () => {
     const list = / 1\. Election Safety.* \d\. One vote per term/
 
     await expectFailure("search --keep-going --schedules 20 --bug vote-twice", list)
-    await expectSuccess("search --keep-going --schedules 5 --subject reference", "5 schedules")
+    await expectSuccess("search --keep-going --schedules 200 --subject reference", "200 schedules")
   })
 })
 

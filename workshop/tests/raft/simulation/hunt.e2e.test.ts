@@ -187,9 +187,9 @@ describe("simulate --until-failure", () => {
   })
 
   test("makes a long run among the hunts", async () => {
-    await expectSuccess(
+    await expectFailure(
       "simulate --until-failure --subject reference --seed 19 --seeds 3 --seconds 2",
-      "2 hunts and 1 long run",
+      /too few.* 2 hunts and 1 long run.* no failures/,
     )
   })
 })

@@ -273,7 +273,7 @@ describe("a student", () => {
 test("a student runs the reference solutions and a planted bug, and then has no solution on disk", async () => {
   const student = newStudent()
   await student.expectSuccess("test 7a.1 --subject reference --json -", /"passed": 1, "failed": 0,/)
-  await student.expectSuccess("search --subject reference --schedules 1", "1 schedule")
+  await student.expectSuccess("search --subject reference --seed 1 --schedules 1", "1 schedule")
   await student.expectSuccess("run --subject reference docs/examples/04-five-messages.ts", "a gap: refused")
   await student.expectFailure("search --bug vote-twice", "Election Safety")
 

@@ -98,7 +98,7 @@ test("the printed command repeats a counterexample, and its scene is for the stu
 test("a leader that ignores its reads is told that no read was tested", async () => {
   clone.fillStub(chapterFile("reads"), "reads: read", "undefined")
   await clone.expectSuccess(
-    `${search} --schedules 20`,
+    `${search} --schedules 200`,
     /reference solution to projects 3 to 7 .* not tested: .*a read is answered/,
   )
 })

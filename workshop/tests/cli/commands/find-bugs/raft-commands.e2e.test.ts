@@ -51,7 +51,7 @@ test("search finds and shrinks Figure 8, and prints a command that reproduces it
 })
 
 test.each([
-  ["search --seed 30 --schedules 100 --bug lone-ignores-old-voters", /\bmembers\b/],
+  ["search --servers 3 --seed 30 --schedules 100 --bug lone-ignores-old-voters", /\bmembers\b/],
   ["simulate --until-failure --seed 9000001 --faults nemesis --bug vote-packed-number", /\b1030\b/],
 ])("%s finds a bug that needs an edge-case cluster, and describes that cluster", async (command, description) => {
   const first = await runInProcess(...command.split(" "))
@@ -66,20 +66,34 @@ test.each([
 })
 
 test("a correct Raft passes in edge-case clusters", async () => {
-  await expectSuccess("search --subject reference --seed 9000001 --schedules 100", "100 schedules")
+  await expectSuccess("search --subject reference --seed 9000001 --schedules 200", "200 schedules")
   await expectSuccess(
-    "simulate --subject reference --until-failure --faults nemesis --seed 9000001 --seeds 30",
-    /\b30\b/,
+    "simulate --subject reference --until-failure --faults nemesis --seed 9000001 --seeds 50",
+    /\b50\b/,
   )
 })
 
-test.each(["search --schedules 20", "search --schedules 20 --keep-going", "simulate --until-failure --seeds 4"])(
-  "%s prints no ✔, and names the option with which to try more",
-  async (command) => {
-    const out = await expectSuccess(`${command} --subject reference`, /--(schedules 200|seeds 50)/)
-    expect(out).not.toContain("✔")
-  },
-)
+test("a search that names no size finds the bugs that need four or five servers", async () => {
+  await expectFailure("search --schedules 200 --bug elect-half", /in a cluster of 4.* --servers 4/)
+  await expectFailure("search --schedules 200 --bug count-dup-votes", /in a cluster of 5.* --servers 5/)
+})
+
+test.each([
+  ["search --schedules 20 --subject reference", "--schedules 200"],
+  ["search --schedules 1 --keep-going --subject reference", "--schedules 200"],
+  ["simulate --until-failure --seeds 4 --subject reference", "--seeds 50"],
+  ["search --seed 1 --schedules 1 --bug vote-strict", "no leader was ever elected"],
+  ["simulate --seconds 1 --subject reference", "no entry was ever committed"],
+  ["exhaust --servers 2 --entries 0 --subject reference", "no entry was ever committed"],
+])("%s has tested too little: it fails, prints no ✔, and says `%s`", async (command, explanation) => {
+  const out = await expectFailure(command, new RegExp(`Too little was tested:.* ${explanation}`))
+  expect(out).not.toContain("✔")
+})
+
+test("a broken invariant's counterexample does not wait for the end of the search", async () => {
+  const inOrder = /no safety violation in 301 schedules.* 1\. n\d .* The search goes on.* 320 schedules/
+  await expectFailure("search --servers 3 --schedules 320 --bug rep-repeated-command", inOrder)
+})
 
 test("the first step that violates an invariant is reported, even if no Figure 3 property is violated", async () => {
   await expectFailure("search --bug vote-twice", /Election Safety: .* One vote per term: /)
@@ -100,7 +114,7 @@ test("the first step that violates an invariant is reported, even if no Figure 3
 test("a mixed cluster: some servers run the student's Raft and others run the reference solution", async () => {
   const mixed = "--subject n1=mine,n2=mine,n3=reference --on reference"
   clone.copyStudentWork("07-leader-election")
-  await clone.expectSuccess(`search ${mixed} --schedules 20`, "20 schedules")
+  await clone.expectSuccess(`search ${mixed} --schedules 200`, "200 schedules")
 
   clone.plant("vote-twice")
   await clone.expectFailure(`search ${mixed}`, "Election Safety:")
@@ -185,7 +199,7 @@ test("--until-failure stops at the first failing seed and prints a command that 
 
   expect(repeated.code).toBe(1)
   expect(hashIn(repeated.out)).toBe(hashIn(found))
-  await expectSuccess(`simulate --subject reference ${short} --seeds 3`, /\b3 simulations/)
+  await expectFailure(`simulate --subject reference ${short} --seeds 3`, /\b3 simulations.* no failures/)
 })
 
 test("code that is not written is recognized, whatever its error says", async () => {
@@ -221,10 +235,10 @@ test("when a student's own fuzzer finds nothing, the last line names the referen
   clone.copyStudentWork("07-leader-election")
   clone.copyStudentWork("08-testing")
 
-  const lastLine = /npx workshop search --servers 4 --seed 1 --tools reference\s*$/
-  await clone.expectSuccess("search --tools mine --servers 4 --schedules 9", lastLine)
+  const lastLine = /npx workshop search --servers 4 --tools reference\s*$/
+  await clone.expectSuccess("search --tools mine --servers 4 --schedules 200", lastLine)
 
-  const withOurs = await clone.expectSuccess("search --tools reference --schedules 9", "no violation")
+  const withOurs = await clone.expectFailure("search --tools reference --schedules 9", "no violation")
   expect(withOurs).not.toContain("npx workshop")
 })
 
@@ -240,12 +254,12 @@ test.each(["search", "simulate --until-failure"])("%s says that it has stopped o
 
   // The command to go on with comes last, and continues the ordinary seeds, although edge cases were tried after them.
   expect(out.match(/npx workshop /g)).toHaveLength(1)
-  expect(out.match(/^[✔!] .*\d/gm)?.length).toBeGreaterThan(1)
+  expect(out).toContain("edge-case")
   expect(out).toMatch(/ --seed \d{1,5} .*\n$/)
   expect(out).toContain(`--subject "${clone.path}"`) // the path has spaces
 })
 
 test("many short simulations say what they were too short for", async () => {
-  const output = await expectSuccess(`simulate --subject reference ${short} --seeds 2`, "Liveness was not checked")
+  const output = await expectFailure(`simulate --subject reference ${short} --seeds 2`, "Liveness was not checked")
   expect(output).toContain("Crashes")
 })

@@ -34,7 +34,17 @@ describe("a verdict", () => {
   })
 
   test("of a search that has tried too little", async () => {
-    expect(await succeeds("search --schedules 20 --bug silent-to-the-past")).toMatchSnapshot()
+    expect(await fails("search --schedules 20 --bug silent-to-the-past")).toMatchSnapshot()
+  })
+
+  test("of a search that finds nothing", async () => {
+    expect(await succeeds("search --schedules 200 --bug silent-to-the-past")).toMatchSnapshot()
+  })
+
+  test("of a search in which a half-written project commits nothing", async () => {
+    clone.copyStudentWork("05-log-replication")
+    clone.edit("projects/05-log-replication/index.ts", "onAppendReply,", "() => undefined,")
+    expect(await fails("search --schedules 200")).toMatchSnapshot()
   })
 
   test("of a search that keeps going", async () => {
@@ -46,7 +56,7 @@ describe("a verdict", () => {
   })
 
   test("of a simulation", async () => {
-    expect(await succeeds("simulate --bug vote-not-saved --servers 3 --seconds 1 --faults none")).toMatchSnapshot()
+    expect(await succeeds("simulate --bug vote-not-saved --servers 3 --seconds 2 --faults none")).toMatchSnapshot()
   })
 
   test("of a hunt that is won", async () => {
@@ -59,7 +69,7 @@ describe("the heading says whose code runs", () => {
   test("if some of it is not written", async () => {
     clone.copyStudentWork("04-the-log")
 
-    expect(headingOf(await succeeds("search --schedules 1"))).toMatchSnapshot()
+    expect(headingOf(await succeeds("search --seed 1 --schedules 1"))).toMatchSnapshot()
     expect(endOf(await isRefused("search --on mine"))).toMatchSnapshot()
   })
 
