@@ -110,7 +110,8 @@ export function earlierTestsAmong<T extends OrderedTest>(
 /**
  * Returns the hints for the rules that a test has found broken, the most relevant first. Rules of the test's own group
  * come first, and then those of the latest lesson step, since the rules of earlier steps have passed their own tests.
- * For the same reason, if any of the rules is optional, the required ones are ignored.
+ * For the same reason, if any of the rules is optional, the required ones are ignored. Before all of them comes a hint
+ * whose title names the test.
  */
 export function hintsFor(
   { rules, hints }: Pick<Spec, "rules" | "hints">,
@@ -125,5 +126,6 @@ export function hintsFor(
     (a, b) => Number(b.group === group) - Number(a.group === group) || b.lessonStep - a.lessonStep,
   )
   const matching = ranked.flatMap(({ number }) => hints.filter((hint) => hint.rules.includes(number)))
-  return [...new Set(matching)]
+  const forThisTest = matching.filter(({ title }) => title.split(/[ ,]/).includes(test.id))
+  return [...new Set([...forThisTest, ...matching])]
 }

@@ -22,7 +22,7 @@ test("the overview does not call a project done on the results of other code", a
     `${clone.read(index)}\nglobalThis.process.getBuiltinModule("fs").writeFileSync(${path}, "export {}")`,
   )
 
-  await clone.expectSuccess("test 4", "✔ 4a.1")
+  await clone.expectSuccess("test 4", "✔ 4a ")
   await clone.expectSuccess("", "▶ 4 ")
 })
 
