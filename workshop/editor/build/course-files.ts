@@ -15,7 +15,7 @@ import { bundleMinified, minifyFile, mutantTexts, referenceTexts } from "../../r
 import { suiteSources } from "../../test-runner/bundle/bundle-suite.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { mutantsOfExports } from "../../test-runner/bundle/load-mutants.ts"
-import { editorStages, examplePath, isInEditor, planningIndex, stageOfFile } from "../projects.ts"
+import { editorStages, examplePath, isInEditor, planningIndex, stageOfFile } from "../../course/editor-projects.ts"
 import { entriesFolder } from "../../raft/loader/entry-points.ts"
 
 /** Removes the exports of project 3's optional parts, which need sockets, from its `index.ts`. */

@@ -3,7 +3,7 @@ import type { Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import { pageData } from "../../web/page/common.ts"
 import type { EditorData, Heading } from "../build/editor-files.ts"
-import { lessonStageOf, pageOfDocument } from "../projects.ts"
+import { lessonStageOf, pageOfDocument } from "../../course/editor-projects.ts"
 
 export const data = pageData as EditorData
 

@@ -3,8 +3,17 @@ import { folder, planningStage, type Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
 import { messageOf } from "../../web/page/common.ts"
 import type { Command } from "../commands.ts"
-import { editorStage, gamePath, isEditable, labPath, pageOfDocument, stageAfter, stageOfFile } from "../projects.ts"
+import {
+  editorStage,
+  gamePath,
+  isEditable,
+  labPath,
+  pageOfDocument,
+  stageAfter,
+  stageOfFile,
+} from "../../course/editor-projects.ts"
 import type { Experiment, Position, Texts } from "../protocol.ts"
+import type { BookCopy } from "./book-copy.ts"
 import { CommandRunner } from "./command-runner.ts"
 import { data, sectionAt } from "./data.ts"
 import { FrameBackend } from "./frame-backend.ts"
@@ -57,9 +66,13 @@ const isSamePage = (a: FramedPage, b: FramedPage): boolean => pathOf(a.address) 
 export class EditorSession {
   state: EditorState
   readonly #draw: () => void
+  readonly #bookCopy: BookCopy | undefined
   readonly #redraw = (): void => this.set({})
 
-  readonly work = new Work(data.skeletons, (paths) => this.#onForeignChange(paths))
+  readonly work = new Work(data.skeletons, {
+    onForeignChange: (paths) => this.#onForeignChange(paths),
+    onStored: (path) => this.#bookCopy?.onStored(path),
+  })
   readonly loader = new Loader(this.#redraw)
   readonly frames = new Frames(this.loader)
   readonly types = new TypeChecker(this.work)
@@ -77,8 +90,10 @@ export class EditorSession {
   /** Whether a jump to a definition has made the history's current entry. */
   #isAtJump = false
 
-  constructor(defaultStage: Stage, draw: () => void) {
+  /** @param bookCopy  set if `workshop book` serves the page */
+  constructor(defaultStage: Stage, draw: () => void, bookCopy: BookCopy | undefined) {
     this.#draw = draw
+    this.#bookCopy = bookCopy
 
     const stage = stageInAddress() ?? editorStage(Number(this.work.text(lastProjectPath))) ?? defaultStage
     this.state = { ...this.#startOf(stage), lab: { address: labPath }, game: { address: gamePath }, notice: undefined }

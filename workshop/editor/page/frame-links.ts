@@ -1,5 +1,5 @@
 /** Follows the links in the lessons, the lab and the game, so that a frame never leaves its page. */
-import { gamePath, labPath, lessonStageOf } from "../projects.ts"
+import { gamePath, labPath, lessonStageOf } from "../../course/editor-projects.ts"
 import type { EditorSession } from "./editor-session.ts"
 import { pathOf, siteRoot } from "./loading/frames.ts"
 

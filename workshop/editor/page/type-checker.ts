@@ -1,5 +1,5 @@
 /** Asks the type checker's worker (`worker/types-worker.ts`) about the student's files. */
-import { planningIndex } from "../projects.ts"
+import { planningIndex } from "../../course/editor-projects.ts"
 import type { TypesAnswers, TypesRequest } from "../protocol.ts"
 import type { Work } from "./work.ts"
 

@@ -2,20 +2,23 @@
  * Keeps the student's work in `localStorage`, with one item for each file that they have edited. An item is only a path
  * and a text, so every later release can read it.
  */
+import { asShipped } from "../../course/editor-projects.ts"
 import type { Texts } from "../protocol.ts"
 
 const keyPrefix = "raft-workshop:"
 
-/**
- * Stored in place of a text that is the skeleton again, so that a later release's skeleton takes over. No item is ever
- * removed, and so one that has vanished was not meant to.
- */
-const asShipped = "\0"
-
 const isSourceFile = (path: string): boolean => !path.startsWith(".workshop/")
+
+interface WorkListener {
+  /** Called with the paths of the source files that another tab has changed. */
+  onForeignChange(paths: readonly string[]): void
+  /** Called when this tab has stored an item. */
+  onStored(path: string): void
+}
 
 export class Work {
   readonly #skeletons: Texts
+  readonly #listener: WorkListener
   /** This tab's version of each item, by path. */
   readonly #items = new Map<string, string>()
   /**
@@ -25,24 +28,26 @@ export class Work {
   readonly #unsaved = new Map<string, string | undefined>()
 
   readonly #isBlocked = storedItems() === undefined
+  #hasAskedToPersist = false
 
-  /** @param onForeignChange  called with the paths of the source files that another tab has changed */
-  constructor(skeletons: Texts, onForeignChange: (paths: readonly string[]) => void) {
+  constructor(skeletons: Texts, listener: WorkListener) {
     this.#skeletons = skeletons
+    this.#listener = listener
     this.#read()
-
-    const catchUp = (): void => {
-      const before = this.sources
-      this.#read()
-
-      const changed = Object.keys({ ...before, ...this.sources }).filter((path) => this.text(path) !== before[path])
-      if (changed.length > 0) onForeignChange(changed)
-    }
 
     // A tab in the background may be frozen, and miss the event about a change. It must not overwrite that change
     // later.
-    for (const event of ["storage", "pageshow", "focus"]) addEventListener(event, catchUp)
-    document.addEventListener("visibilitychange", catchUp)
+    for (const event of ["storage", "pageshow", "focus"]) addEventListener(event, this.catchUp)
+    document.addEventListener("visibilitychange", this.catchUp)
+  }
+
+  /** Takes over what has been stored by others than this tab. */
+  readonly catchUp = (): void => {
+    const before = this.sources
+    this.#read()
+
+    const changed = Object.keys({ ...before, ...this.sources }).filter((path) => this.text(path) !== before[path])
+    if (changed.length > 0) this.#listener.onForeignChange(changed)
   }
 
   /** Whether the browser has stored every change to the code, and lets the page use its storage at all. */
@@ -73,6 +78,18 @@ export class Work {
   write(path: string, text: string): void {
     this.#items.set(path, text === this.#skeletons[path] ? asShipped : text)
     for (const each of new Set([path, ...this.#unsaved.keys()])) this.#store(each)
+    if (isSourceFile(path)) this.#askToPersist()
+  }
+
+  /**
+   * A browser may delete a site's data to make room, unless it has agreed to keep it. Firefox asks the user, so this
+   * waits until there is something to lose.
+   */
+  #askToPersist(): void {
+    if (this.#hasAskedToPersist || !isSecureContext) return
+
+    this.#hasAskedToPersist = true
+    navigator.storage.persist().catch(() => undefined)
   }
 
   #store(path: string): void {
@@ -81,7 +98,8 @@ export class Work {
     if (isOvertaken) return
 
     try {
-      localStorage.setItem(keyPrefix + path, this.#items.get(path) ?? asShipped)
+      storeItem(path, this.#items.get(path) ?? asShipped)
+      this.#listener.onStored(path)
       this.#unsaved.delete(path)
     } catch {
       this.#unsaved.set(path, stored) // the storage is full or blocked
@@ -101,8 +119,13 @@ export class Work {
   }
 }
 
+/** @throws if the storage is full or blocked */
+export function storeItem(path: string, item: string): void {
+  localStorage.setItem(keyPrefix + path, item)
+}
+
 /** The stored items by path, or `undefined` if the browser blocks its storage. */
-function storedItems(): ReadonlyMap<string, string> | undefined {
+export function storedItems(): ReadonlyMap<string, string> | undefined {
   try {
     const items = Object.entries<string>(localStorage).filter(([key]) => key.startsWith(keyPrefix))
     return new Map(items.map(([key, item]) => [key.slice(keyPrefix.length), item]))

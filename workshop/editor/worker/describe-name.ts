@@ -3,7 +3,7 @@
  * the declarations as the course has written them, with their fields and comments.
  */
 import ts from "typescript"
-import { stageOfFile } from "../projects.ts"
+import { stageOfFile } from "../../course/editor-projects.ts"
 import type { Description } from "../protocol.ts"
 
 type TypeDeclaration = ts.InterfaceDeclaration | ts.TypeAliasDeclaration

@@ -20,7 +20,7 @@ import {
 } from "../../test-runner/run/outcome.ts"
 import { isDone } from "../../test-runner/progress/progress.ts"
 import { isUndecided, type TestInfo } from "../../test-runner/suite/protocol.ts"
-import { editorStages } from "../projects.ts"
+import { editorStages } from "../../course/editor-projects.ts"
 import type { Experiment, Printed, ShownFailure, ShownRule, TestStatus, Verdict } from "../protocol.ts"
 
 /** @param whoseCode  the lines that a terminal shows above the results */

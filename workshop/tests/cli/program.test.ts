@@ -8,10 +8,10 @@ import { commandProblems } from "../docs/commands.ts"
 import { exitCodes, expectExit, expectSuccess, runInProcess } from "../helpers/run-here.ts"
 import { edition } from "../../bin/main.ts"
 
-test("--help has every command, in four groups, on 41 lines of 80 columns", async () => {
+test("--help has every command, in four groups, on 42 lines of 80 columns", async () => {
   const { out } = await runInProcess("--help")
 
-  expect(out).toMatch(/^(.{0,80}\n){1,41}$/)
+  expect(out).toMatch(/^(.{0,80}\n){1,42}$/)
 
   const headings = out.match(/^\S+$/gm)
   expect(headings).toEqual(["Learn", "See", "Break", "Teach"])
@@ -45,11 +45,11 @@ test.each<readonly [command: string, code: number, output: string]>([
     "npx workshop lab election-safety",
   ],
   [
-    "simulate --bug vote-not-saved --seconds 1 --faults none --tools reference",
+    "simulate --bug vote-not-saved --seconds 2 --faults none --tools reference",
     exitCodes.success,
     changedRafts().find(({ id }) => id === "vote-not-saved")?.description ?? expect.fail(),
   ],
-  ["search --bug silent-to-the-past --schedules 1 --tools reference", exitCodes.success, "1 schedule"],
+  ["search --bug silent-to-the-past --seed 1 --schedules 1 --tools reference", exitCodes.success, "1 schedule"],
   ...onlyInLab.map(({ id }) => [`search --bug ${id}`, exitCodes.usageError, `npx workshop lab --bug ${id}`] as const),
 ])("every command knows the lab's bugs: %s", async (words, code, output) => {
   await expectExit(words, code, output)

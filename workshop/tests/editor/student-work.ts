@@ -2,7 +2,7 @@
 import { readText } from "#host/files"
 import { skeletonOf } from "../../course/skeletons.ts"
 import { folder, type Stage } from "../../course/stages.ts"
-import { isEditable } from "../../editor/projects.ts"
+import { isEditable } from "../../course/editor-projects.ts"
 import type { Texts } from "../../editor/protocol.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"

@@ -354,7 +354,7 @@ browserTest("the front page has its game, and a search that takes questions and 
   expect(await firstResults("hints and review of project 4", Infinity)).not.toMatch(/HINTS|reviews\//)
 })
 
-browserTest("the editor runs its own copy of a project, and says that it leaves the clone's files alone", async () => {
+browserTest("the editor keeps its own copy of a project for any port, and leaves the clone's files alone", async () => {
   const before = clone.read("projects/04-the-log/index.ts")
   const page = await visit("projects/04-the-log/", { viewport: laptop })
   await withhold(page, "types-worker.js")
@@ -368,4 +368,11 @@ browserTest("the editor runs its own copy of a project, and says that it leaves 
   await editor.write("// typed in the browser")
   await editor.verdict()
   expect(clone.read("projects/04-the-log/index.ts")).toBe(before)
+
+  // Like another port, another visitor has an empty storage.
+  await expect.poll(() => clone.read(".backups/editor/work.json"), { timeout: hangTimeoutMs }).toContain("typed in")
+  const later = await visit("projects/04-the-log/", { viewport: laptop })
+  await withhold(later, "worker.js")
+  await later.getByRole("link", { name: "Write this project in your browser" }).click()
+  await new EditorPage(later).waitForCode("typed in the browser")
 })

@@ -259,7 +259,7 @@ describe("work is never lost", () => {
     await first.press("Download")
     const [download] = await Promise.all([first.page.waitForEvent("download"), first.press("Download raft-work.tar")])
     await download.saveAs(join(clone.path, "raft-work.tar"))
-    execFileSync("tar", ["-xf", "raft-work.tar"], { cwd: clone.path })
+    await clone.expectSuccess("load raft-work.tar", logFile)
     expect(clone.read(logFile)).toBe(`${finishedLog}\n// from the second tab`)
     await clone.expectSuccess("test 4a.1", "✔")
 

@@ -11,7 +11,7 @@ import {
 } from "@codemirror/language"
 import { Annotation, EditorState, Prec } from "@codemirror/state"
 import { drawSelection, EditorView, highlightActiveLine, lineNumbers, type ViewUpdate } from "@codemirror/view"
-import { isEditable } from "../../projects.ts"
+import { isEditable } from "../../../course/editor-projects.ts"
 import type { EditorSession } from "../editor-session.ts"
 import { colours } from "./colours.ts"
 import { completions } from "./completions.ts"

@@ -4,7 +4,7 @@
 import { titleOf } from "../../../course/stages.ts"
 import { SiteNavigation } from "../../../web/page/site-navigation.tsx"
 import { Prose } from "../../../web/prose.tsx"
-import { editorStage, editorStages } from "../../projects.ts"
+import { editorStage, editorStages } from "../../../course/editor-projects.ts"
 import { data, stepsOf } from "../data.ts"
 import type { SessionProps } from "../editor-session.ts"
 import type { Pane } from "../loading/frames.ts"
@@ -139,10 +139,7 @@ function Notices({ session }: SessionProps) {
   return (
     <aside id="notices" aria-label="Notices">
       {data.isInClone && (
-        <p>
-          This editor keeps its own copy of the projects in your browser. It does not read or change your work in the
-          clone.
-        </p>
+        <p>This editor keeps its own copy of the projects. It does not read or change your work in the clone.</p>
       )}
       <div role="alert">
         {!session.work.isSaved && (

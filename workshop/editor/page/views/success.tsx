@@ -2,7 +2,7 @@
 import type { ComponentChildren, TargetedMouseEvent } from "preact"
 import { planningStage, replicationStage, titleOf } from "../../../course/stages.ts"
 import { Prose } from "../../../web/prose.tsx"
-import { stageAfter } from "../../projects.ts"
+import { stageAfter } from "../../../course/editor-projects.ts"
 import { describeNews } from "../../steps-done.ts"
 import { stepsOf } from "../data.ts"
 import type { EditorSession, SessionProps } from "../editor-session.ts"

@@ -1,7 +1,8 @@
 /** The dialogs with which a student takes their work to a clone, and brings it back. */
 import { messageOf } from "../../../web/page/common.ts"
 import { closePanel, Panel } from "../../../web/page/panel.tsx"
-import { archiveName, download, readArchive } from "../archive.ts"
+import { archiveName, readArchive } from "../../../course/work-archive.ts"
+import { download } from "../archive.ts"
 import { data } from "../data.ts"
 import type { EditorSession, SessionProps } from "../editor-session.ts"
 
@@ -24,13 +25,14 @@ export function WorkButtons({ session }: SessionProps) {
 function DownloadDialog({ session }: SessionProps) {
   const files = session.work.changedFiles
   const paths = Object.keys(files)
-  const commands = [...data.cloneCommands, `tar -xf ${archiveName}`, "npm start"]
+  const commands = [...data.cloneCommands, "npm start", `npx workshop load ${archiveName}`]
 
   return (
     <>
       <h2>Download your work</h2>
       <p>
-        Your work is saved as you type, but only in this browser. Download it to keep a copy, or to go on in a terminal.
+        Your work is saved as you type{data.isInClone ? "" : ", but only in this browser"}. Download it to keep a copy,
+        or to go on in a terminal.
       </p>
       {paths.length === 0 ? (
         <p>You haven't changed any file yet.</p>
@@ -53,8 +55,8 @@ function DownloadDialog({ session }: SessionProps) {
         <a href="https://nodejs.org/" target="_blank">
           Node.js
         </a>{" "}
-        20.19 or later and a clone of the course's repository. Move the archive into the clone's folder, and unpack it
-        there. That replaces the clone's versions of these files.
+        20.19 or later and a clone of the course's repository. Move the archive into the clone's folder, and load it
+        there. If that replaces work in the clone, a copy of it is kept.
       </p>
       <pre>{commands.join("\n")}</pre>
     </>
@@ -89,7 +91,7 @@ async function load(file: File, session: EditorSession): Promise<void> {
   try {
     // An untouched skeleton in the archive is no work, and must not replace any.
     const isWork = ([path, text]: readonly [string, string]): boolean => text !== data.skeletons[path]
-    const files = Object.entries(await readArchive(file)).filter(isWork)
+    const files = readArchive(file.name, await file.arrayBuffer()).filter(isWork)
 
     const current = session.work.changedFiles
     const replaced = files.filter(([path, text]) => (current[path] ?? text) !== text).map(([path]) => path)

@@ -1,5 +1,5 @@
 /** Says which projects, and which of their files, the editor in the browser has. The rest needs a terminal. */
-import { ownServer } from "../course/exercises.ts"
+import { ownServer } from "./exercises.ts"
 import {
   consensusStage,
   electionStage,
@@ -10,7 +10,7 @@ import {
   replicationStage,
   stagesOfWholeRaft,
   type Stage,
-} from "../course/stages.ts"
+} from "./stages.ts"
 
 /** The projects that consist of pure functions. */
 export const editorStages: readonly Stage[] = stagesOfWholeRaft
@@ -59,6 +59,12 @@ export function isEditable(path: string): boolean {
   const isOrdinaryPath = path.split("/").every((name) => /^\w[\w .-]*$/.test(name))
   return isInEditor(path) && isOrdinaryPath && !isProvided
 }
+
+/**
+ * Stored in place of a text that is the skeleton again, so that a later release's skeleton takes over. No item is ever
+ * removed, and so one that has vanished was not meant to.
+ */
+export const asShipped = "\0"
 
 /** The pages that the editor shows in frames have paths relative to the front page, without `index.html`. */
 export const labPath = "lab/"
