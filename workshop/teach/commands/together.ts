@@ -15,9 +15,12 @@ const limitsPerCluster = { schedules: 1_000, seconds: 60 }
 
 /**
  * `workshop together`: runs a class's servers in one cluster and writes a page showing which of them violated a
- * property.
+ * property. True if some server was tried, and all that were have passed.
  */
-export async function together(path: string, options: IsolationOptions & { readonly course: string }): Promise<void> {
+export async function together(
+  path: string,
+  options: IsolationOptions & { readonly course: string },
+): Promise<boolean> {
   requireUnix("together")
   const work = findSubmissions(path).work.filter(isMainWork)
 
@@ -41,4 +44,7 @@ export async function together(path: string, options: IsolationOptions & { reado
   const file = join(stateFolder, "together.html")
   writeFileSync(file, formatTogetherPage(clusters))
   print(`\n${bold(file)}`)
+
+  const results = clusters.map(resultOf)
+  return results.includes("pass") && !results.includes("fail")
 }

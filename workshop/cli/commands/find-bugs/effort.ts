@@ -19,6 +19,8 @@ export interface ViolationListener {
 /** How many schedules or runs a command may try. */
 export interface Effort {
   readonly maxTries: number
+  /** Whether the clock counts. If not, the output is the same on every machine. */
+  readonly hasTimeLimit: boolean
   /** Whether to stop although there are tries left. */
   isOver(): boolean
 }
@@ -56,7 +58,8 @@ export class TimeLimit {
   }
 
   #effort(maxTries: number, share: number): Effort {
-    return { maxTries, isOver: () => performance.now() > this.#started + share * this.#limitMs }
+    const deadline = this.#started + share * this.#limitMs
+    return { maxTries, hasTimeLimit: deadline !== Infinity, isOver: () => performance.now() > deadline }
   }
 }
 

@@ -15,6 +15,9 @@ const batchMs = 200
 /** A search that is paused makes this many more schedules first. No batch is longer, so that the number is exact. */
 const schedulesBeforePause = 300
 
+/** With a slow Raft, such as one in Python, it makes only as many as fit in this time. */
+const msBeforePause = 5_000
+
 /** The summary shows a rate only after this many milliseconds. Before that, the rate would be mostly noise. */
 const minMsForRate = 50
 
@@ -44,7 +47,7 @@ export class RandomSearch {
   actions = 0
   /** The situations, such as "a leader is elected", that have not occurred in any schedule so far. */
   never: readonly string[] | undefined
-  #pauseAt = Infinity
+  #pause: { readonly atSchedule: number; readonly atTime: number } | undefined
 
   constructor({ servers, seed }: Pick<SearchOptions, "servers" | "seed">, effort: Effort) {
     this.servers = servers
@@ -58,7 +61,15 @@ export class RandomSearch {
 
   /** Lets the current call of `findings` end after a few hundred more schedules. Another call goes on from there. */
   pauseSoon(): void {
-    this.#pauseAt = Math.min(this.#pauseAt, this.currentSeed - this.seed + schedulesBeforePause)
+    this.#pause ??= {
+      atSchedule: this.currentSeed - this.seed + schedulesBeforePause,
+      atTime: this.effort.hasTimeLimit ? performance.now() + msBeforePause : Infinity,
+    }
+  }
+
+  get #isPaused(): boolean {
+    const pause = this.#pause
+    return pause !== undefined && (this.schedules >= pause.atSchedule || performance.now() > pause.atTime)
   }
 
   /**
@@ -66,10 +77,10 @@ export class RandomSearch {
    * The result does not depend on the sizes of the batches.
    */
   *findings(testing: Testing, options: Target, allowsEdgeCases: boolean): Generator<Found, undefined> {
-    this.#pauseAt = Infinity
+    this.#pause = undefined
     let isScheduleOwed = true // the first schedule, and one that is tried again, run even if the effort is used up
 
-    while (isScheduleOwed || (this.hasEffortLeft && this.schedules < this.#pauseAt)) {
+    while (isScheduleOwed || (this.hasEffortLeft && !this.#isPaused)) {
       isScheduleOwed = false
       const found = this.#searchBatch(testing, options, allowsEdgeCases)
       if (!found || this.kinds.has(kindOf(found.violation))) continue
@@ -121,6 +132,8 @@ export class RandomSearch {
 
     // Each edge-case seed has a cluster of its own, so it cannot share a batch.
     if (isEdgeCaseSeed(firstSeed) || isEdgeCaseSeed(firstSeed + size)) return 1
-    return Math.min(size, schedulesBeforePause, Math.min(this.effort.maxTries, this.#pauseAt) - this.schedules)
+
+    const end = Math.min(this.effort.maxTries, this.#pause?.atSchedule ?? Infinity)
+    return Math.min(size, schedulesBeforePause, end - this.schedules)
   }
 }

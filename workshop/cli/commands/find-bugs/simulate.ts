@@ -101,7 +101,7 @@ function simulateAll(options: SimulateOptions, chosen: ChosenRaft, tools: Tools)
 
   if (options.untilFailure) return simulateUntilFailure(options, chosen, tools)
 
-  const tried = runSeeds(options, chosen, tools, { maxTries: 1, isOver: () => true })
+  const tried = runSeeds(options, chosen, tools, { maxTries: 1, hasTimeLimit: false, isOver: () => true })
   return reportLastRun(tried, options, chosen, tools)
 }
 

@@ -167,7 +167,7 @@ test("after a broken invariant, a search looks for a safety violation until its 
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20))
   onTestFinished(() => clock.mockRestore())
 
-  const verdict = /Found the violated invariant.* actions, ([6-9]\d|\d{3})\.\d s/
+  const verdict = /Found the violated invariant.* The search goes on.* actions, ([6-9]\d|\d{3})\.\d s/
   await runWithProgram(pythonAdapter(context, forgets), "search --servers 2", exitCodes.failure, verdict)
 })
 
