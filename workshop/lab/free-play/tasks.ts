@@ -45,7 +45,7 @@ export function taskProgress(states: readonly ClusterState[]): TaskProgress {
     since = result.at
     outcome = result.outcome
   }
-  return { done: taskCount, instruction: "Now choose a Raft with a planted bug, and break it.", outcome }
+  return { done: taskCount, instruction: "Now choose a planted bug in the list above, and break it.", outcome }
 }
 
 /** The first step after `since` for which `isWanted` holds, or -1. */
@@ -135,7 +135,13 @@ const reconnect: Task = (run, since) => {
     return { instruction: `Reconnect ${server}. What becomes of ${command}?` }
   }
 
-  const hasSteppedDown = now.nodes.some(({ id, role }) => id === server && role !== "leader")
-  if (hasSteppedDown) return { instruction: `${server} has stepped down. Write again, and watch ${command}.` }
+  if (now.outages.stopped.includes(server)) return { instruction: `Start ${server}. What becomes of ${command}?` }
+  if (!hasConnectedMajority(now)) return restoreMajority(now)
+
+  const node = now.nodes.find(({ id }) => id === server)
+  if (node?.role !== "leader") return { instruction: `${server} has stepped down. Write again, and watch ${command}.` }
+
+  // A leader commits an entry of an earlier term only together with one of its own.
+  if (!isCommitting(node)) return { instruction: `${server} leads again. Write again, and watch ${command}.` }
   return { instruction: `Watch ${server} and ${command}.` }
 }

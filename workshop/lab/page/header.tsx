@@ -155,6 +155,7 @@ function More({ session }: HeaderProps) {
     try {
       await work(session)
     } catch (error) {
+      session.pause()
       session.set({ notice: messageOf(error) })
     }
   }
@@ -173,7 +174,7 @@ function More({ session }: HeaderProps) {
         </Switch>
       )}
       <button class="item" onClick={() => void run(share)}>
-        Share a link <small>It contains the whole run.</small>
+        Share a link <small>It has every step of this run.</small>
       </button>
       <button class="item" onClick={() => void run(writeNote)}>
         Write a note <small>Those who open your link see it at this step.</small>
@@ -216,15 +217,23 @@ function Switch({ name, isOn, onChange, children }: SwitchProps) {
   )
 }
 
+/** A scene has the steps and the name of the Raft, but none of its code. */
+function describeOwnRaft({ raft }: LabState): string {
+  const isOwn = referenceAndStudentNames.some(([_reference, theirs]) => theirs === raft)
+  return isOwn ? " Your Raft stays behind, so others see these steps on their own Raft, or on the reference." : ""
+}
+
 async function share(session: LabSession): Promise<void> {
+  session.pause()
+
   // Unlike setting `location.hash`, this fires no `hashchange`, which would open the scene again.
-  history.replaceState(null, "", `#s=${await toLink(session.toScene())}`)
+  history.replaceState(history.state, "", `#s=${await toLink(session.toScene())}`)
 
   try {
     await navigator.clipboard.writeText(location.href)
-    session.set({ notice: "The link is copied. It contains the whole run." })
+    session.set({ notice: `The link to this run is copied.${describeOwnRaft(session.state)}` })
   } catch {
-    session.set({ notice: "Copy this page's address. It now contains the whole run." })
+    session.set({ notice: `Copy this page's address, which now has this run.${describeOwnRaft(session.state)}` })
   }
 }
 
@@ -236,12 +245,14 @@ function writeNote(session: LabSession): void {
 }
 
 function saveToFile(session: LabSession): void {
+  session.pause()
   const scene = session.toScene()
   const link = document.createElement("a")
   link.href = URL.createObjectURL(new Blob([formatScene(scene)], { type: "application/json" }))
   link.download = `${scene.title.toLowerCase().replace(/[^a-z0-9]+/g, "-")}.json`
   link.click()
   URL.revokeObjectURL(link.href)
+  session.set({ notice: `This run is saved as ${link.download}.${describeOwnRaft(session.state)}` })
 }
 
 async function openFile(session: LabSession, file: File | undefined): Promise<void> {

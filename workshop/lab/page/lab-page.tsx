@@ -13,12 +13,17 @@ import { clearPage, editor, messageOf, onSave, pageData } from "../../web/page/c
 import { closePanel } from "../../web/page/panel.tsx"
 import type { LabData } from "../lab-files.ts"
 import { importRaft } from "./fetch-replay.ts"
-import { LabSession, type SavedSession } from "./lab-session.ts"
+import { LabHistory } from "./lab-history.ts"
+import { LabSession } from "./lab-session.ts"
 import { Lab } from "./lab.tsx"
 
 const data = pageData as LabData
 const page = clearPage()
-const session = new LabSession(data, () => render(<Lab session={session} />, page))
+const session: LabSession = new LabSession(data, () => {
+  render(<Lab session={session} />, page)
+  labHistory.saveSoon()
+})
+const labHistory = new LabHistory(session)
 
 session.set({})
 
@@ -48,20 +53,33 @@ document.addEventListener("keydown", (event) => {
   event.preventDefault()
 })
 
+// Somebody who has clicked Stop and then presses the space bar wants a pause, and not that button again.
+document.addEventListener("mousedown", (event) => {
+  const { target } = event
+  if (target instanceof Element && target.closest("main button") && !target.closest("dialog, [popover]")) {
+    event.preventDefault()
+    if (document.activeElement instanceof HTMLElement) document.activeElement.blur()
+  }
+})
+
 /**
- * Opens what the URL's fragment names. `s=…` contains a scene, `scene=figure-8` selects one of the course's scenes
- * (with `&step=39`, at that step), and `servers=5` is free play. Default: what the lab was started with.
+ * Opens the run that was left at this point of the history, or else what the URL's fragment names. `s=…` contains a
+ * scene, `scene=figure-8` selects one of the course's scenes (with `&step=39`, at that step), and `servers=5` is free
+ * play. Default: what the lab was started with.
  */
 async function openAddress(): Promise<void> {
   Object.assign(data, structuredClone(editor?.lab))
   closePanel()
-  session.set({ notice: null })
+
+  const saved = labHistory.savedSession()
+  if (saved) return await session.restore(saved)
 
   try {
     await openFragment(new URLSearchParams(location.hash.slice(1)))
   } catch (error) {
-    session.set({ notice: messageOf(error) })
     if (session.state.replay.states.length === 0) await openFragment(new URLSearchParams())
+    session.pause()
+    session.set({ notice: messageOf(error) })
   }
 }
 
@@ -101,16 +119,10 @@ addEventListener("hashchange", () => void openAddress())
 
 // A link to the current URL does not trigger `hashchange`.
 document.addEventListener("click", ({ target }) => {
-  if (target instanceof Element && target.closest("a")?.href === location.href) void openAddress()
-})
+  if (editor || !(target instanceof Element) || target.closest("a")?.href !== location.href) return
 
-/** What the lab was started with. After a reload, the session is restored only if that is unchanged. */
-const startedWith = JSON.stringify([data.scene, data.raft, data.hasTest])
-
-addEventListener("beforeunload", () => {
-  const { scene, raft, original, at, replay } = session.state
-  const saved: SavedSession = { scene, raft, original, at, actions: replay.actions }
-  history.replaceState(replay.actions.length > 0 ? { startedWith, saved } : null, "")
+  history.replaceState(null, "")
+  void openAddress()
 })
 
 const rerunOnSave = (): void => onSave(() => void session.rerun())
@@ -121,7 +133,5 @@ if (editor) {
   addEventListener("hashchange", rerunOnSave, { once: true })
 } else {
   if (!data.isStaticSite) rerunOnSave()
-
-  const remembered = history.state as { readonly startedWith: string; readonly saved: SavedSession } | null
-  void (remembered?.startedWith === startedWith ? session.restore(remembered.saved) : openAddress())
+  void openAddress()
 }

@@ -18,8 +18,8 @@ import { firstWrongStep, modeOf, notesOf, quizOf, type LabState, type LabView } 
 import { fixedStep, isSameRaft, stepAfterRerun } from "./rerun.ts"
 import { isStop, maxStepsPerPlay, pauseAfterStep, prefersReducedMotion } from "./playback.ts"
 
-/** The part of a session that survives a reload. */
-export interface SavedSession extends Pick<LabState, "scene" | "raft" | "original" | "at"> {
+/** The part of a session that survives a reload, or a visit to another scene. */
+export interface SavedSession extends Pick<LabState, "scene" | "raft" | "original" | "at" | "keptMode"> {
   readonly actions: readonly SceneAction[]
 }
 
@@ -35,6 +35,8 @@ const beforeAnyRun = {
   playback: "paused",
   guess: null,
   search: null,
+  keptMode: null,
+  notice: null,
 } as const
 
 /** One press of "Search again" ends after this many schedules, or after this many milliseconds. */
@@ -59,7 +61,7 @@ export class LabSession {
     this.data = data
     this.#onChange = onChange
 
-    const settings = { speed: 1, isNetworkBad: false, isPredicting: false, areBugsListed: false, notice: null }
+    const settings = { speed: 1, isNetworkBad: false, isPredicting: false, areBugsListed: false }
     this.#state = { ...beforeAnyRun, ...settings, scene: data.scene, raft: data.raft }
   }
 
@@ -76,7 +78,15 @@ export class LabSession {
   #update(fields: Partial<LabState>): void {
     const state = { ...this.#state, ...fields }
     const at = Math.max(0, Math.min(state.at, state.replay.states.length - 1))
-    this.#state = { ...state, at, furthest: Math.max(at, state.furthest) }
+    const hasMoved =
+      at !== this.#state.at || state.replay !== this.#state.replay || state.problem !== this.#state.problem
+    const notice = hasMoved ? (fields.notice ?? null) : state.notice
+    this.#state = { ...state, at, notice, furthest: Math.max(at, state.furthest) }
+  }
+
+  get saved(): SavedSession {
+    const { scene, raft, original, at, keptMode, replay } = this.#state
+    return { scene, raft, original, at, keptMode, actions: replay.actions }
   }
 
   /**
@@ -322,18 +332,18 @@ export class LabSession {
   /** Returns the run as a scene, without the notes that describe another branch or another Raft. */
   toScene(): Scene {
     const { scene, raft, replay } = this.#state
-    return { ...scene, raft: raft === "mine" ? scene.raft : raft, actions: replay.actions, notes: notesOf(this.#state) }
+    return { ...scene, raft, actions: replay.actions, notes: notesOf(this.#state) }
   }
 
   /** Sets the note at the current step, or removes it if `text` is empty. All notes then describe the current Raft. */
   annotate(text: string): void {
-    const { at, raft, replay } = this.#state
+    const { at, replay } = this.#state
     const { notes, ...rest } = this.toScene()
     const others = notes.filter((note) => note.at !== at)
     const all = text === "" ? others : [...others, { at, text }].toSorted((a, b) => a.at - b.at)
 
     this.#annotated = replay
-    this.set({ scene: { ...rest, raft, notes: all }, departure: null })
+    this.set({ scene: { ...rest, notes: all }, departure: null, keptMode: modeOf(this.#state) })
   }
 }
 

@@ -58,15 +58,18 @@ export interface LabState {
   readonly guess: { readonly at: number; readonly accepts: boolean } | null
   /** How many schedules "Search again" has tried in vain on this code. */
   readonly search: (Tested & { readonly schedules: number; readonly isRunning: boolean }) | null
-  /** A short message at the top of the page, such as "Link copied". */
+  /** The mode in which the reader has written a note. Their notes make the run a scene only for others. */
+  readonly keptMode: Mode | null
+  /** A short message about the run and the step that are shown, such as "Link copied". It goes when they change. */
   readonly notice: string | null
 }
 
 /** What the reader has come for. A `run` is a scene without notes, such as a counterexample. */
 export type Mode = "free play" | "scene" | "run" | "test"
 
-export function modeOf({ scene, replay }: Pick<LabState, "scene" | "replay">): Mode {
+export function modeOf({ scene, replay, keptMode }: LabState): Mode {
   if (replay.test) return "test"
+  if (keptMode) return keptMode
   if (scene.notes.length > 0) return "scene"
   return scene.title === freePlayTitle ? "free play" : "run"
 }

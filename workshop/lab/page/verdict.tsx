@@ -1,10 +1,12 @@
 /** The top of the lab: whether the run is right and where it goes wrong, or else the reader's task or question. */
 import { describeTooLittle, type Tested } from "../../raft/under-test/enough-tested.ts"
 import type { ComponentChildren } from "preact"
+import { useEffect } from "preact/hooks"
 import { isSame } from "../../lib/is-same.ts"
 import { figure3Descriptions } from "../../raft/invariants/safety-properties.ts"
 import { freshReads, hasProject11 } from "../../raft/requests/reads.ts"
 import { referenceAndStudentNames } from "../../raft/scenes/scene.ts"
+import { serverHasStopped } from "../../web/page/common.ts"
 import { taskCount, taskProgress } from "../free-play/tasks.ts"
 import { failureNoteIn, type Question } from "../notes.ts"
 import type { TestRun } from "../test-run.ts"
@@ -264,6 +266,12 @@ function TaskCards(props: LabProps) {
   const { done, instruction, outcome } = taskProgress(states.slice(0, at + 1))
   const isOver = done === taskCount
 
+  // The last instruction is to choose one of them.
+  const hasBugs = props.session.data.changed.length > 0
+  useEffect(() => {
+    if (isOver && !props.session.state.areBugsListed) props.session.set({ areBugsListed: true })
+  }, [isOver])
+
   return (
     <>
       <Card
@@ -272,7 +280,7 @@ function TaskCards(props: LabProps) {
         title={isOver ? "All done" : "Try this"}
         detail={`${isOver ? done : done + 1} of ${taskCount}`}
       >
-        {instruction}
+        {isOver && !hasBugs ? "Now try the bad network, under More." : instruction}
       </Card>
       <Safety {...props}>{outcome && `Task ${done}: ${outcome}`}</Safety>
     </>
@@ -304,7 +312,7 @@ export function Problem({ problem, session }: { readonly problem: string; readon
   return (
     <section id="problem" role="alert">
       <pre>{problem}</pre>
-      {reference !== undefined && !isTest && (
+      {reference !== undefined && !isTest && problem !== serverHasStopped && (
         <button onClick={() => void session.rerun(reference)}>Use the reference Raft for now</button>
       )}
     </section>

@@ -80,6 +80,15 @@ test("the four tasks lead from one to the next", () => {
   expect(statuses(run)).toEqual(["committed", "committed", "overwritten", "committed"])
 })
 
+test("if the old leader is elected again, the last task says to write, and that finishes it", () => {
+  const run = new Run(reference, 3)
+  for (const actions of ["", "x1", "x3", "p2", "u1 u3", "i2", "p2", "j2", "t2"]) run.act(actions).play()
+
+  expect(leadersIn(run)).toEqual(["n2"])
+  expect(taskProgress(run.states).instruction).toMatch(/^n2 leads again\. Write/)
+  expect(taskProgress(run.act("p2").play().states).done).toBe(4)
+})
+
 test.each([1, 2, 3, 4, 5, 6])("on a bad network, the lab waits until a failover is complete (seed %i)", (seed) => {
   const next = random(seed)
   const run = new Run(reference, 3).play().act("x1").play(next)

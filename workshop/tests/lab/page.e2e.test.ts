@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
 import { raftStages } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
+import { fromLink } from "../../raft/scenes/scene.ts"
 import { staticLabFiles } from "../../lab/lab-files.ts"
 import {
   accessibilityProblems,
@@ -141,8 +142,13 @@ browserTest(
     await press(page, "Search again")
     await card(page, "bad", "project 7, rules 9 and 10")
 
+    // The notice is above the verdict, and goes with its cause.
+    const notice = (await page.locator("#notice p", { hasText: "another violation" }).boundingBox()) ?? expect.fail()
+    expect((await page.locator("#verdict").boundingBox())?.y).toBeGreaterThanOrEqual(notice.y + notice.height)
+
     clone.write(election, replaced(studentFile(election), "RequestVote(node, req) {", "$& for (;;);"))
     await card(page, "bad", "step never returns")
+    expect(await page.locator("#notice").innerText()).toBe("")
   },
 )
 
@@ -191,7 +197,8 @@ async function becomeSafeWithoutFix(page: Page): Promise<void> {
 
 browserTest("a student's Raft commits without a click, fails over after one, and is shared as a link", async () => {
   writeRaft()
-  const address = await startLab("--servers", "4")
+  const lab = clone.start("lab", "--no-open", "--servers", "4")
+  const address = await new Terminal(lab).waitFor(/(http:\S+)\s/)
   const fromOtherSite = await fetch(address, { headers: { origin: "http://elsewhere.example" } })
   expect(fromOtherSite.status).toBe(403)
 
@@ -229,6 +236,57 @@ browserTest("a student's Raft commits without a click, fails over after one, and
   await scenePage.selectOption("#raft", "reference")
   await press(scenePage, "Play")
   await scenePage.locator(".current .note").waitFor()
+
+  // A scene about a planted bug is shared as it was played.
+  await scenePage.goto(`${address}#scene=figure-8`)
+  await scenePage.getByRole("heading", { name: "Figure 8" }).waitFor()
+  await scenePage.selectOption("#raft", "mine")
+  await press(scenePage, "More")
+  await press(scenePage, /^Share a link/)
+  await waitForText(scenePage, "Your Raft stays behind")
+  expect((await fromLink(new URL(scenePage.url()).hash.slice("#s=".length))).raft).toBe("mine")
+
+  lab.kill()
+  await scenePage.locator("#problem", { hasText: "The server has stopped" }).waitFor()
+})
+
+browserTest("free play outlasts a double click, a note, and a visit to a scene", async () => {
+  const page = await openOnSite("")
+  await idle(page)
+
+  await button(page, "Stop n1").dblclick()
+  await verdict(page, "2 of 4")
+  await idle(page)
+  await page.keyboard.press("Space")
+  await idle(page)
+  await button(page, "Start n1").waitFor()
+
+  page.once("dialog", (dialog) => void dialog.accept("n2 leads now"))
+  await press(page, "More")
+  await press(page, /^Write a note/)
+  await currentStep(page, "n2 leads now")
+  await button(page, "Start n1").waitFor()
+
+  await page.locator("#open-scenes").click()
+  await page.getByRole("link", { name: "From three servers to five" }).click()
+  await verdict(page, "Scene")
+  await page.goBack()
+  await verdict(page, "2 of 4")
+  await currentStep(page, "n2 leads now")
+})
+
+browserTest("on a phone, a finger can tell Stop from Partition, and sideways all servers are in sight", async () => {
+  const page = await openOnSite("", { viewport: phone })
+  await idle(page)
+
+  const stop = (await button(page, "Stop n1").boundingBox()) ?? expect.fail()
+  const partition = (await button(page, "Partition n1").boundingBox()) ?? expect.fail()
+  expect(Math.min(stop.height, stop.width)).toBeGreaterThanOrEqual(40)
+  expect(partition.x - stop.x - stop.width).toBeGreaterThanOrEqual(6)
+
+  await page.setViewportSize({ width: phone.height, height: phone.width })
+  const hidden = () => page.evaluate(outOfSightScript("#verdict, .server, #transport button"))
+  await expect.poll(hidden, { timeout: hangTimeoutMs }).toEqual([])
 })
 
 const screens = [
@@ -256,6 +314,7 @@ for (const options of screens) {
     }
 
     await verdict(page, /4 of 4.*Task 4.*x=3/)
+    await page.locator("#raft", { hasText: "Bug:" }).waitFor()
     expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
     expect(await page.evaluate(smallControlsScript)).toEqual([])
     expect(await accessibilityProblems(page)).toEqual([])

@@ -56,6 +56,13 @@ applyTheme()
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
+/** For a button that turns into its opposite, as Stop does into Start. A double click would undo itself. */
+export function onFirstClick(act: () => Promise<void>): (event: MouseEvent) => void {
+  return ({ detail: clicks }) => {
+    if (clicks <= 1) void act()
+  }
+}
+
 /** Removes "Loading …" from `index.html`, and returns the element into which a page renders itself. */
 export function clearPage(): HTMLElement {
   const page = document.getElementById("page")
@@ -66,17 +73,16 @@ export function clearPage(): HTMLElement {
   return page
 }
 
+export const serverHasStopped =
+  "The server has stopped. Run npx workshop book, lab or play again. If it uses the same port, this page will reconnect."
+
 /**
  * Sends a request to the local HTTP backend, and returns its response.
  * @throws Error with the backend's message
  */
 export async function post(request: unknown): Promise<unknown> {
   const response = await fetch("api", { method: "POST", body: JSON.stringify(request) }).catch(() => null)
-  if (!response) {
-    throw new Error(
-      "The server has stopped. Run npx workshop book, lab or play again. If it uses the same port, this page will reconnect.",
-    )
-  }
+  if (!response) throw new Error(serverHasStopped)
 
   if (!response.ok) throw new Error(await response.text())
   return await response.json()
@@ -95,8 +101,8 @@ export async function postAboutOwnCode(request: unknown): Promise<unknown> {
 }
 
 /**
- * Calls `listener` whenever the student's code may have changed: after a file is saved, after reconnecting to the
- * backend, and when the tab becomes visible again.
+ * Calls `listener` whenever the backend may answer differently: after a file is saved, when the connection is lost or
+ * is back, and when the tab becomes visible again.
  *
  * A browser opens only six connections to a host, and listening takes one. So hidden tabs and the book's iframes do
  * not listen, or a few of them would keep every other page from loading.
@@ -118,8 +124,17 @@ export function onSave(listener: () => void): void {
 function listenForSaves(listener: () => void): EventSource {
   const events = new EventSource("events")
   events.onmessage = listener
-  events.onerror = () => {
-    events.onopen = listener
+
+  // The browser tries again every few seconds, and reports each failure.
+  function onLost(): void {
+    events.onerror = null
+    events.onopen = () => {
+      events.onerror = onLost
+      listener()
+    }
+    listener()
   }
+
+  events.onerror = onLost
   return events
 }

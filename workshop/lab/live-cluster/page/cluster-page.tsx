@@ -6,7 +6,7 @@ import { columnsFor } from "../../../web/board/draw-row.ts"
 import { highlightTwoLeaders } from "../../../web/board/highlights.ts"
 import type { Highlight, Row } from "../../../web/board/row.ts"
 import { PageTitle } from "../../../web/page-title.tsx"
-import { clearPage, messageOf, post } from "../../../web/page/common.ts"
+import { clearPage, messageOf, onFirstClick, post } from "../../../web/page/common.ts"
 import { Frame } from "../../../web/page/frame.tsx"
 import type { ClusterCommand, ClusterData, ServerData } from "../cluster-data.ts"
 import { History } from "./cluster-timeline.tsx"
@@ -200,7 +200,7 @@ interface CommandButtonProps extends SendProps {
 }
 
 function CommandButton({ command, argument = "", label, send }: CommandButtonProps) {
-  return <button onClick={() => void send({ command, argument })}>{label}</button>
+  return <button onClick={onFirstClick(() => send({ command, argument }))}>{label}</button>
 }
 
 function CommandForm({ cluster: { exchanges }, send }: ClusterProps & SendProps) {

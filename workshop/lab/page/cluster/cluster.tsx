@@ -3,15 +3,22 @@ import { useState } from "preact/hooks"
 import { isNewProposal } from "../../../raft/scenes/scene-action.ts"
 import { Board, Indexes } from "../../../web/board/board.tsx"
 import { badgeX } from "../../../web/board/draw-row.ts"
+import { onFirstClick } from "../../../web/page/common.ts"
 import { timersIn, type Timers } from "../../free-play/timers.ts"
 import { writesIn, writeTargets } from "../../free-play/writes.ts"
 import type { LabProps } from "../lab-session.ts"
 import { useSize } from "../use-size.ts"
 import { InFlight } from "./in-flight.tsx"
-import { layOutBoard, messagesOf, rowsOf } from "./rows.ts"
+import { layOutBoard, messagesOf, rowsOf, type Screen } from "./rows.ts"
 import { outageActionsFor, ServerMenu } from "./server-menu.tsx"
 
-const isWideScreen = (): boolean => matchMedia("(width >= 56rem)").matches
+function currentScreen(): Screen {
+  if (matchMedia("(width >= 56rem)").matches) return "wide"
+  return matchMedia("(width >= 35rem) and (height < 30rem)").matches ? "sideways" : "one column"
+}
+
+/** On a phone, a row's button is as wide as a finger, and a longer word takes two lines. */
+const withHyphen = (label: string) => label.split(/(?<=^Parti|^Recon)/).map((part) => <span key={part}>{part}</span>)
 
 export function Cluster(props: LabProps) {
   const { view, session } = props
@@ -19,8 +26,9 @@ export function Cluster(props: LabProps) {
   const [chosen, setChosen] = useState<string | null>(null)
   if (size.width === 0) return <div id="cluster" ref={ref} />
 
-  const height = isWideScreen() ? size.height : document.documentElement.clientHeight
-  const layout = layOutBoard(view, { ...size, height }, isWideScreen())
+  const screen = currentScreen()
+  const height = screen === "one column" ? document.documentElement.clientHeight : size.height
+  const layout = layOutBoard(view, { ...size, height }, screen)
   const rows = rowsOf(view, layout.showsFields)
   const columns = layout.columns(rows)
   const timers = view.mode === "free play" ? timersIn(view.states.slice(0, view.at + 1)) : undefined
@@ -71,7 +79,7 @@ function Client({ view, session }: LabProps) {
 
   const command = `x=${replay.actions.slice(0, at).filter(isNewProposal).length + 1}`
   const targets = mode === "run" ? [] : writeTargets(now) // in a counterexample, a server's dialog offers it
-  const latest = writes.slice(targets.length > 1 && !isWideScreen() ? -1 : -2)
+  const latest = writes.slice(targets.length > 1 && currentScreen() !== "wide" ? -1 : -2)
   const statuses = latest.map((write) => `${write.command} ${statusWords[write.status]}`)
 
   // The buttons are keyed by position, so that the last one keeps the focus when the leader changes.
@@ -111,8 +119,8 @@ function RowControls({ view, session, id, timers }: LabProps & { readonly id: st
       )}
       <div class="row-buttons">
         {outageActionsFor(id, view.now).map(({ label, action }, position) => (
-          <button key={position} aria-label={`${label} ${id}`} onClick={() => void session.disturb(action)}>
-            {label}
+          <button key={position} aria-label={`${label} ${id}`} onClick={onFirstClick(() => session.disturb(action))}>
+            {withHyphen(label)}
           </button>
         ))}
       </div>

@@ -150,8 +150,11 @@ const scales = { min: 0.62, minInOneColumn: 0.72, max: 1.25 }
 /** What the board needs around the drawing, in pixels on the screen: the client's line, and the padding. */
 const margins = { height: 68, right: 6, leftShare: 0.046 }
 
-/** The room for a row's buttons on the screen, in pixels. On a phone, they are one above the other. */
-const buttonsWidth = { sideBySide: 186, stacked: 86 }
+/** The room for a row's buttons on the screen, in pixels. */
+const buttonsWidth = { wide: 186, narrow: 96 }
+
+/** The layouts of `lab.css`. `sideways` is a phone that is held so. */
+export type Screen = "wide" | "sideways" | "one column"
 
 interface BoardLayout {
   readonly columns: (rows: readonly Row[]) => Columns
@@ -166,22 +169,23 @@ const otherRegions = { always: 225, step: 70, note: 125, lane: 11 }
 
 /**
  * Fits the drawing into the board's region. The height decides the scale, and the rows get as long as the width allows.
- * @param size  the region's size on a wide screen. In a single column, its width and the window's height
+ * @param size  the region's size. In a single column, its width and the window's height
  */
-export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen: boolean): BoardLayout {
+export function layOutBoard(view: LabView, { width, height }: Size, screen: Screen): BoardLayout {
+  const isWideScreen = screen === "wide"
   const servers = serversIn(view.replay.states).length
   const hasButtons = view.mode === "free play"
   const forText = view.mode === "scene" ? otherRegions.note : otherRegions.step
-  const forOthers = isWideScreen ? 0 : otherRegions.always + forText + servers * otherRegions.lane
+  const forOthers = screen === "one column" ? otherRegions.always + forText + servers * otherRegions.lane : 0
 
   const innerWidth = width * (1 - margins.leftShare) - margins.right
   const naturalHeight = trafficHeight(servers) + indexStrip.height
   const byHeight = (height - forOthers - margins.height) / naturalHeight
   const byWidth = innerWidth / (isWideScreen ? drawing.minWidth : drawing.widthOnPhone)
 
-  // Buttons that are one above the other need rows of the full height.
+  // A finger needs buttons, and so rows, of the full height.
   const inOneColumn = hasButtons ? Math.min(1, byWidth) : scales.minInOneColumn
-  const smallest = isWideScreen ? scales.min : inOneColumn
+  const smallest = screen === "one column" ? inOneColumn : scales.min
   const scale = Math.max(smallest, Math.min(scales.max, byHeight, byWidth))
 
   const drawnWidth = Math.round(innerWidth / scale)
@@ -195,7 +199,7 @@ export function layOutBoard(view: LabView, { width, height }: Size, isWideScreen
   const neededForLog = Math.min(longestLog, 4) * drawing.readableEntry
   const showsFields = !hasButtons && drawnWidth - left - forFields >= neededForLog
 
-  const forButtons = (isWideScreen ? buttonsWidth.sideBySide : buttonsWidth.stacked) / scale
+  const forButtons = (isWideScreen ? buttonsWidth.wide : buttonsWidth.narrow) / scale
   const reserved = hasButtons ? forButtons : 0
 
   const logWidth = Math.max(drawing.entry, drawnWidth - left - reserved - (showsFields ? forFields : drawing.margin))
