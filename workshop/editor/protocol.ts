@@ -12,7 +12,8 @@ export type Texts = Readonly<Record<string, string>>
 export type Task =
   /** Runs a project's tests as `test --watch` does after a save. It ends an earlier run that is still going. */
   | { readonly kind: "watch"; readonly project: number }
-  | { readonly kind: "print"; readonly command: PrintingCommand; readonly columns: number }
+  /** `project` is the one that is open. */
+  | { readonly kind: "print"; readonly command: PrintingCommand; readonly project: number; readonly columns: number }
   | { readonly kind: "scene"; readonly name: string }
   /** A request of the lab's page or the game's. `test` is the id of the test that the lab shows, if any. */
   | { readonly kind: "page"; readonly request: unknown; readonly test: string | undefined }

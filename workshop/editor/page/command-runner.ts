@@ -1,4 +1,5 @@
 /** Runs one of the lessons' commands at a time, and keeps what it prints. */
+import type { Stage } from "../../course/stages.ts"
 import { messageOf } from "../../web/page/common.ts"
 import { describeCommand } from "../command-names.ts"
 import type { PrintingCommand } from "../commands.ts"
@@ -34,7 +35,8 @@ export class CommandRunner {
     this.#onChange = onChange
   }
 
-  async run(command: PrintingCommand): Promise<void> {
+  /** @param stage  the project that is open */
+  async run(command: PrintingCommand, stage: Stage): Promise<void> {
     if (this.#runner.isBusy) this.stop()
 
     const output: CommandOutput = {
@@ -58,7 +60,8 @@ export class CommandRunner {
     }
 
     try {
-      const finding = await this.#runner.run({ kind: "print", command, columns: this.measureColumns() }, onProgress)
+      const task = { kind: "print", command, project: stage.n, columns: this.measureColumns() } as const
+      const finding = await this.#runner.run(task, onProgress)
       output.state = { kind: "finished", finding }
     } catch (error) {
       output.text = withPrinted(output.text, clearLine)

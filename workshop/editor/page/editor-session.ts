@@ -1,5 +1,6 @@
 /** The state of the editor's page, and everything that a student can do on it. */
 import { folder, planningStage, type Stage } from "../../course/stages.ts"
+import { isSame } from "../../lib/is-same.ts"
 import type { Location } from "../../lib/location.ts"
 import { messageOf } from "../../web/page/common.ts"
 import type { Command } from "../commands.ts"
@@ -16,7 +17,7 @@ import type { Experiment, Position, Texts } from "../protocol.ts"
 import type { BookCopy } from "./book-copy.ts"
 import { CommandRunner } from "./command-runner.ts"
 import { data, sectionAt } from "./data.ts"
-import { FrameBackend } from "./frame-backend.ts"
+import { FrameBackend, type LabPage } from "./frame-backend.ts"
 import { Frames, pathOf, type FramedPage, type Pane } from "./loading/frames.ts"
 import { Loader } from "./loading/loader.ts"
 import { Split } from "./split.ts"
@@ -35,14 +36,14 @@ export interface HistoryEntry {
   readonly jumps: readonly Position[]
   readonly pane: Pane
   readonly lesson: FramedPage
+  readonly lab: LabPage
+  readonly game: FramedPage
   /** A narrow screen has room for either the pane or the code. */
   readonly isCodeInFront: boolean
 }
 
 interface EditorState extends HistoryEntry {
   readonly stage: Stage
-  readonly lab: FramedPage
-  readonly game: FramedPage
   readonly panel: ResultsPanel
   readonly notice: string | undefined
 }
@@ -129,8 +130,9 @@ export class EditorSession {
   }
 
   #saveEntry(position?: Position): void {
-    const { stage, shown, jumps, pane, lesson, isCodeInFront } = this.state
-    const entry: HistoryEntry = { shown: position ?? { file: shown.file }, jumps, pane, lesson, isCodeInFront }
+    const { stage, shown, jumps, pane, lesson, lab, game, isCodeInFront } = this.state
+    const pages = { pane, lesson, lab, game }
+    const entry: HistoryEntry = { shown: position ?? { file: shown.file }, jumps, ...pages, isCodeInFront }
     history.replaceState(entry, "", `#${stage.n}`)
   }
 
@@ -144,7 +146,11 @@ export class EditorSession {
 
     // The student has probably read on since, so a lesson that is open already stays where it is.
     const { lesson } = isSamePage(entry.lesson, this.state.lesson) ? this.state : entry
-    this.set({ ...entry, lesson })
+
+    // An equal page must stay the same object, or its frame would begin again.
+    const { lab } = isSame(entry.lab, this.state.lab) ? this.state : entry
+    const { game } = isSame(entry.game, this.state.game) ? this.state : entry
+    this.set({ ...entry, lesson, lab, game })
   }
 
   /** @param address  the lesson's page to show. Default: where the student was reading last */
@@ -178,7 +184,19 @@ export class EditorSession {
 
   /** @param address  the page to open in the pane. Default: it stays as it was */
   showPane(pane: Pane, address?: string): void {
-    const page = address === undefined ? this.state[pane] : { address }
+    this.#showPage(pane, address === undefined ? this.state[pane] : { ...this.state[pane], address })
+  }
+
+  /** Brings the current pane's frame to the front. After a reload, the lab must first get its run again. */
+  async showFrame(): Promise<void> {
+    const { pane, lab } = this.state
+    const page = this.state[pane]
+
+    if (pane === "lab") await this.#setUpLab(lab)
+    if (this.state[this.state.pane] === page) await this.frames.show(pane, page)
+  }
+
+  #showPage(pane: Pane, page: FramedPage): void {
     const change = (): void => this.set({ pane, [pane]: page, isCodeInFront: false })
 
     this.columns.unfold("first")
@@ -280,7 +298,7 @@ export class EditorSession {
         if (this.tests.state.status.kind === "half-typed") void this.tests.run()
 
         this.showPanel("output")
-        await this.commands.run(command)
+        await this.commands.run(command, this.state.stage)
     }
   }
 
@@ -303,11 +321,18 @@ export class EditorSession {
 
   /** @param name  a scene or a test. Default: what the address names, or else free play */
   async openLab(name?: string, address = labPath): Promise<void> {
+    const page = { address, name }
+    if (await this.#setUpLab(page)) this.#showPage("lab", page)
+  }
+
+  /** @returns whether that has worked. If not, a notice says why */
+  async #setUpLab(page: LabPage): Promise<boolean> {
     try {
-      await this.backend.setUpLab(name)
-      this.showPane("lab", address)
+      await this.backend.setUpLab(page)
+      return true
     } catch (error) {
       this.set({ notice: messageOf(error) })
+      return false
     }
   }
 }

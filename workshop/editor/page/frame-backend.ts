@@ -3,8 +3,14 @@ import { newScene, raftForStudent } from "../../raft/scenes/scene.ts"
 import { messageOf } from "../../web/page/common.ts"
 import type { EditorForFrames } from "../../web/page/editor-frame.ts"
 import type { Texts } from "../protocol.ts"
+import type { FramedPage } from "./loading/frames.ts"
 import type { TaskRunner } from "./task-runner.ts"
 import { withCommandName } from "../command-names.ts"
+
+export interface LabPage extends FramedPage {
+  /** A scene or a test. Default: what the address names, or else free play. */
+  readonly name?: string | undefined
+}
 
 type LabSetup = EditorForFrames["lab"] & { readonly test: string | undefined }
 
@@ -13,6 +19,8 @@ const freePlay: LabSetup = { scene: newScene(3), raft: "mine", hasTest: false, t
 export class FrameBackend {
   lab = freePlay
 
+  /** The page that `lab` is set up for. */
+  #page: LabPage | undefined
   readonly #runner: TaskRunner
   readonly #listeners: (() => void)[] = []
 
@@ -20,19 +28,20 @@ export class FrameBackend {
     this.#runner = runner
   }
 
-  /**
-   * @param name  a scene or a test. Default: free play
-   * @throws Error if there is no such scene
-   */
-  async setUpLab(name: string | undefined): Promise<void> {
+  /** @throws Error if there is no such scene */
+  async setUpLab(page: LabPage): Promise<void> {
+    if (page === this.#page) return
+
+    this.lab = await this.#setupFor(page.name)
+    this.#page = page
+  }
+
+  async #setupFor(name: string | undefined): Promise<LabSetup> {
     const isTest = /^\d+[a-z]\.\d+$/.test(name ?? "")
-    if (name === undefined || isTest) {
-      this.lab = { ...freePlay, hasTest: isTest, test: name }
-      return
-    }
+    if (name === undefined || isTest) return { ...freePlay, hasTest: isTest, test: name }
 
     const scene = await this.#runner.run({ kind: "scene", name })
-    this.lab = { ...freePlay, scene, raft: raftForStudent(scene) }
+    return { ...freePlay, scene, raft: raftForStudent(scene) }
   }
 
   async answer(request: unknown): ReturnType<EditorForFrames["answer"]> {

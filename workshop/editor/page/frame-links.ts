@@ -13,9 +13,9 @@ export function keepLinksInEditor(page: Document, session: EditorSession): void 
     const url = new URL(link.getAttribute("href") ?? "", link.baseURI).href
     const staysOnPage = pathOf(url) === pathOf(page.location.href) && !link.hasAttribute("target")
     if (staysOnPage && session.state.pane !== "lesson") {
-      // A frame's steps in the history would outlast a reload, after which Back does nothing for each of them.
+      // The editor must know the address to return to it after a reload. The frame makes no steps in the history.
       event.preventDefault()
-      page.location.replace(url)
+      session.showPane(session.state.pane, url.slice(siteRoot.length))
     }
     if (staysOnPage) return
 

@@ -4,13 +4,13 @@ import { blame } from "../../cli/commands/learn/blame.ts"
 import { hint } from "../../cli/commands/learn/hint.ts"
 import { testOnce } from "../../cli/commands/learn/test-once.ts"
 import { formatShare } from "../../cli/report/report.ts"
-import { electionStage, parseStage } from "../../course/stages.ts"
-import { join, writeFile } from "../../lib/host/browser/files.ts"
+import { electionStage, folder, parseStage } from "../../course/stages.ts"
+import { join, readText, writeFile } from "../../lib/host/browser/files.ts"
 import { captureConsole } from "../../lib/host/browser/console.ts"
 import { panel } from "../../lib/host/browser/terminal.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { formatLocation } from "../../lib/location.ts"
-import { stateFolder } from "../../lib/root.ts"
+import { root, stateFolder } from "../../lib/root.ts"
 import { print } from "../../lib/text/output.ts"
 import { dim, messageOf, wrap } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -19,16 +19,16 @@ import { bundleText, throwLoadError } from "../../test-runner/bundle/bundle.ts"
 import { codeSourceForTool, findSubject } from "../../test-runner/compile/code-source.ts"
 import { describeUnwritten, formatReplacedWork } from "../../test-runner/compile/fallbacks.ts"
 import { fullEffort } from "../../test-runner/effort.ts"
+import { NothingWritten } from "../../test-runner/progress/progress.ts"
 import { doesNotLoad } from "../../test-runner/run/outcome.ts"
 import { TestSession } from "../../test-runner/test-session.ts"
 import type { PrintingCommand } from "../commands.ts"
-import type { Finding, Progress } from "../protocol.ts"
+import type { Finding, Progress, Task } from "../protocol.ts"
 import { findBugs } from "./find-bugs.ts"
 import { takeUndecided } from "./undecided.ts"
 
 export async function printCommand(
-  command: PrintingCommand,
-  columns: number,
+  { command, project, columns }: Extract<Task, { kind: "print" }>,
   onProgress: (progress: Progress) => void,
 ): Promise<Finding | null> {
   let undecided: Error | undefined
@@ -47,8 +47,20 @@ export async function printCommand(
 
   const [result] = await Promise.allSettled([run(command)])
   if (!isDecided()) throw undecided
-  if (result.status === "rejected") throw result.reason
-  return result.value
+  if (result.status === "fulfilled") return result.value
+
+  // The command's own advice is for a terminal, and begins with a project that the editor lets one skip.
+  throw result.reason instanceof NothingWritten ? new UsageError(describeStepsBefore(command, project)) : result.reason
+}
+
+/** Says which steps come before the lesson first runs a command. */
+function describeStepsBefore({ kind }: PrintingCommand, project: number): string {
+  const lesson = readText(join(root, folder("projects", parseStage(String(project))), "README.md"))
+  const [before = "", after] = lesson.split(`$ npx workshop ${kind}`)
+  const stepsBefore = (before.match(/^## Step \d/gm)?.length ?? 0) - 1
+
+  const steps = after !== undefined && stepsBefore > 1 ? `steps 1 to ${stepsBefore}` : "the first steps"
+  return `None of your code would run yet. Write ${steps} of project ${project} first.`
 }
 
 async function run(command: PrintingCommand): Promise<Finding | null> {

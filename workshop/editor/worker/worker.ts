@@ -64,7 +64,7 @@ async function perform(
     case "watch":
       return await watchTests(task.project, onProgress, signal)
     case "print":
-      return await printCommand(task.command, task.columns, onProgress)
+      return await printCommand(task, onProgress)
     case "scene":
       return findScene(task.name)
     case "page":

@@ -1,4 +1,4 @@
-/** Finds an unmatched bracket. A compiler notices it only much later, but the indentation shows where it is. */
+/** Finds an unmatched bracket or backtick. A compiler notices it only much later, but the layout shows where it is. */
 
 interface Token {
   readonly text: string
@@ -18,12 +18,28 @@ const isOpener = ({ text }: Token): boolean => Object.hasOwn(closers, text)
 const isCloser = ({ text }: Token): boolean => ["}", ")", "]"].includes(text)
 
 /**
- * Finds the line with a missing or an extra bracket.
- * @returns `undefined` if there are as many closing brackets as opening ones, if the text cannot be split into tokens,
- *   or if no bracket looks suspicious
+ * Finds the line with a missing or an extra bracket or backtick.
+ * @returns `undefined` if none looks suspicious
  */
 export async function findUnmatched(text: string): Promise<UnmatchedBracket | undefined> {
-  const tokens = await tokensOf(text)
+  const { tokens, isComplete } = await tokensOf(text)
+  return findOpenBacktick(text, tokens) ?? (isComplete ? findUnmatchedBracket(tokens) : undefined)
+}
+
+/**
+ * After an open backtick, code is taken for text and text for code. So the lines are counted as they stand, and the
+ * tokens only confirm that the line's backtick is not in a string or a comment.
+ */
+function findOpenBacktick(text: string, tokens: readonly Token[]): UnmatchedBracket | undefined {
+  const hasOddBackticks = (code: string): boolean => !/^\s*(\/\/|\/?\*)/.test(code) && code.split("`").length % 2 === 0
+  const [line, ...others] = text.split("\n").flatMap((code, i) => (hasOddBackticks(code) ? i + 1 : []))
+
+  const isCode = tokens.some((token) => token.text === "`" && token.line === line)
+  if (line === undefined || others.length > 0 || !isCode) return undefined
+  return { line, advice: "the ` in this line lacks its closing `" }
+}
+
+function findUnmatchedBracket(tokens: readonly Token[]): UnmatchedBracket | undefined {
   const missingClosers = tokens.filter(isOpener).length - tokens.filter(isCloser).length
   if (missingClosers === 0) return undefined
 
@@ -61,20 +77,20 @@ function isOutside(token: Token, opener: Token): boolean {
   return token.text !== closers[opener.text] || (token.beginsLine && token.indent < opener.indent)
 }
 
-/**
- * Splits the text into tokens. Returns an empty list if that is impossible, for example because a string does not end.
- */
-async function tokensOf(text: string): Promise<readonly Token[]> {
+/** Splits the text into tokens, as far as that is possible. It is not if a string does not end, for example. */
+async function tokensOf(text: string): Promise<{ readonly tokens: readonly Token[]; readonly isComplete: boolean }> {
   const { LimitedParser } = await import("../../lib/limited-parser.ts")
   const indents = text.split("\n").map((line) => line.search(/\S/))
+  const tokens: Token[] = []
 
   try {
-    return [...LimitedParser.tokenizer(text, { ecmaVersion: "latest", locations: true })].map(({ type, loc }) => {
+    for (const { type, loc } of LimitedParser.tokenizer(text, { ecmaVersion: "latest", locations: true })) {
       const { line = 1, column } = loc?.start ?? {}
       const indent = indents[line - 1] ?? 0
-      return { text: type.label, line, indent, beginsLine: column === indent }
-    })
+      tokens.push({ text: type.label, line, indent, beginsLine: column === indent })
+    }
+    return { tokens, isComplete: true }
   } catch {
-    return []
+    return { tokens, isComplete: false }
   }
 }

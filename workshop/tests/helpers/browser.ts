@@ -1,8 +1,8 @@
 /** For tests that need a real browser. Without one, they are skipped. */
-import { readFileSync } from "node:fs"
+import { existsSync, readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { extname } from "node:path"
-import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
+import { chromium, firefox, type Browser, type BrowserContextOptions, type Page } from "playwright-core"
 import { expect, onTestFinished, test } from "vitest"
 import type { Files } from "../../lib/files.ts"
 import { browserPath } from "../../web/browser-path.ts"
@@ -18,6 +18,13 @@ const compilesQuickly = "--js-flags=--liftoff-only --no-turbofan --min-semi-spac
 
 export const launchBrowser = (): Promise<Browser> =>
   chromium.launch({ executablePath: browserPath, args: ["--no-sandbox", "--disable-gpu", compilesQuickly] })
+
+const firefoxPath = "/usr/bin/firefox-esr"
+export const hasFirefox = existsSync(firefoxPath)
+
+/** Playwright drives Debian's own Firefox through WebDriver BiDi. */
+export const launchFirefox = (): Promise<Browser> =>
+  firefox.launch({ channel: "moz-firefox", executablePath: firefoxPath })
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8")
 

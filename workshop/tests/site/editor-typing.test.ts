@@ -149,6 +149,21 @@ async function lookUpTypes(editor: EditorPage): Promise<void> {
   expect(lesson).not.toMatch(/npx |npm |terminal/)
 }
 
+browserTest("the editor fits a narrow phone, and has room for code on one that is held sideways", async () => {
+  const visitor = await newVisitor({ viewport: { width: 320, height: 640 } })
+  await withhold(visitor, "types-worker.js")
+  const editor = await EditorPage.open(visitor, `${site}editor/#4`)
+  const width = () => editor.page.evaluate("document.documentElement.scrollWidth")
+
+  expect(await width()).toBe(320)
+  await editor.press("Code")
+  await editor.verdict()
+  expect(await width()).toBe(320)
+
+  await editor.page.setViewportSize({ width: phone.height, height: phone.width })
+  expect((await editor.page.locator(".cm-scroller").boundingBox())?.height).toBeGreaterThan(200)
+})
+
 browserTest("the code has room, and the panes can be resized and folded, and stay so", async () => {
   const visitor = await newVisitor()
   await withhold(visitor, "worker.js")

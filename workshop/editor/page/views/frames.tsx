@@ -9,7 +9,7 @@ export function FramesView({ session }: SessionProps) {
   const holder = useRef<HTMLDivElement>(null)
 
   useLayoutEffect(() => holder.current?.append(frames.element), [])
-  useLayoutEffect(() => void frames.show(pane, state[pane]), [state[pane]])
+  useLayoutEffect(() => void session.showFrame(), [state[pane]])
 
   useLayoutEffect(() => {
     for (const { contentDocument } of frames.element.querySelectorAll("iframe")) {

@@ -18,6 +18,9 @@ const cases = [
     line: 1,
   },
   { what: "one too many", source: "function f() {|  if (a) b()|  }|  c()|}", line: 3 },
+  { what: "a backtick", source: "/** `f` */|function f() {|  log(`a ${b})|}|/** Calls `f`. */|f()", line: 3 },
+  { what: "nothing, beside a backtick in a string", source: 'log("`")|log("a', line: undefined },
+  { what: "nothing, beside a template of two lines", source: 'log(`a|b`)|log("a', line: undefined },
   { what: "nothing", source: "function f() {|a +|}", line: undefined },
 ]
 
