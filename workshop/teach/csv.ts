@@ -4,8 +4,6 @@ import { stringify } from "csv-stringify/sync"
 import { UsageError } from "../lib/usage-error.ts"
 import { clip, messageOf, oneLine } from "../lib/text/style.ts"
 
-export { readText } from "./text-files.ts"
-
 export type CsvRow = readonly (string | number)[]
 
 /** Formats a table. Text that a spreadsheet would run as a formula gets an apostrophe in front. */
@@ -33,6 +31,12 @@ export interface Table {
   readonly heading: Cells
   /** The rows below the heading, without comments and without repetitions of the heading. */
   readonly rows: readonly TableRow[]
+}
+
+interface FoundTable extends Table {
+  readonly headingRow: number
+  /** The rows above the heading. */
+  readonly above: readonly TableRow[]
 }
 
 /** The tab comes first, so that it is used for a single column, in which "Lovelace, Ada" is one cell. */
@@ -99,12 +103,12 @@ export function formatRow(file: string, { number, cells }: TableRow): string {
 }
 
 /**
- * Parses a table that a person has made. Its heading is the row with the most names of columns that we know, with
- * whichever delimiter.
+ * Finds the table in a file that a person has made. Its heading is the row with the most names of columns that we know,
+ * with whichever delimiter.
  * @param countKnown  how many of a row's cells name a column
- * @throws UsageError if a row could be lost or misread
+ * @throws UsageError if it is not CSV
  */
-export function parseTable(file: string, text: string, countKnown: (cells: Cells) => number): Table {
+export function findTable(file: string, text: string, countKnown: (cells: Cells) => number): FoundTable {
   const candidates = delimiters.flatMap((delimiter) => {
     const rows = parseRows(text, delimiter, true).filter((row) => !isComment(row))
     return rows.map((row) => ({ ...row, delimiter, known: countKnown(row.cells) }))
@@ -112,17 +116,28 @@ export function parseTable(file: string, text: string, countKnown: (cells: Cells
   const [found] = candidates.filter(({ known }) => known > 0).toSorted((a, b) => b.known - a.known)
 
   const all = parseOrRefuse(file, text, found?.delimiter ?? "\t").filter((row) => !isComment(row))
-  if (!found) return { heading: [], rows: all }
+  if (!found) return { heading: [], rows: all, headingRow: 0, above: [] }
 
-  const heading = found.cells
+  const { cells: heading, number: headingRow } = found
   const isRepetition = ({ cells }: TableRow): boolean =>
     heading.every((title, i) => title.toLowerCase() === (cells[i] ?? "").toLowerCase())
-  const rows = all.filter((row) => row.number > found.number && !isRepetition(row))
 
-  const misplaced = all.find((row) => row.number < found.number && !isTitle(row, heading, rows))
+  const rows = all.filter((row) => row.number > headingRow && !isRepetition(row))
+  return { heading, rows, headingRow, above: all.filter((row) => row.number < headingRow) }
+}
+
+/**
+ * Like `findTable`, but refuses a table in which a row could be lost or misread.
+ * @throws UsageError
+ */
+export function parseTable(file: string, text: string, countKnown: (cells: Cells) => number): Table {
+  const { heading, rows, headingRow, above } = findTable(file, text, countKnown)
+  if (heading.length === 0) return { heading, rows }
+
+  const misplaced = above.find((row) => !isTitle(row, heading, rows))
   if (misplaced) {
     throw new UsageError(
-      `${formatRow(file, misplaced)}: this is above the headings in row ${found.number}. If it is a student's, move it below them, and otherwise delete it`,
+      `${formatRow(file, misplaced)}: this is above the headings in row ${headingRow}. If it is a student's, move it below them, and otherwise delete it`,
     )
   }
 
@@ -134,7 +149,7 @@ export function parseTable(file: string, text: string, countKnown: (cells: Cells
     }
     if (countKnown(row.cells) > 1) {
       throw new UsageError(
-        `${formatRow(file, row)}: these headings differ from those in row ${found.number}. Give all rows the same columns`,
+        `${formatRow(file, row)}: these headings differ from those in row ${headingRow}. Give all rows the same columns`,
       )
     }
   }

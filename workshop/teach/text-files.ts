@@ -43,8 +43,8 @@ export function decodeFile(file: string): Decoded {
   return { text, doubt: `${file} ${cause}. Check ${examples}. ${howToSave}` }
 }
 
-/** A command reads the same file many times. */
-const warnOnce = memoize((warning: string) => {
+/** Prints a doubt about a file. A command reads the same file many times. */
+export const warnOnce = memoize((warning: string) => {
   stderr().write(`${formatWarning(warning)}\n`)
   return true
 })

@@ -20,6 +20,7 @@ import { matchAnswersToStudents, type MatchedAnswers } from "../exam/match-answe
 import { answersFile, hasUnreadAnswers, recordSources, requireEarlierSources } from "../exam/sources.ts"
 import { FactStore } from "../grade/facts/fact-store.ts"
 import { aboutUnclaimed } from "../grade/out/author-questions.ts"
+import { noticesAboutPlatforms, questionsAboutPlatforms } from "../grade/out/platforms/platform-files.ts"
 import { outFolderOf, publish } from "../grade/publish.ts"
 import { isCourse, openCourse } from "../grade/settings/course-folder.ts"
 import { courseFiles } from "../grade/settings/layout.ts"
@@ -148,12 +149,16 @@ export async function mark(
   for (const problem of refused) print(`${icon.fail} not graded: ${problem}`)
 
   printChanges(course, changes)
-  for (const question of [...assumptions, ...aboutUnclaimed(gradebook)]) printQuestion(question)
+  const aboutPlatforms = questionsAboutPlatforms(gradebook)
+  const notices = noticesAboutPlatforms(gradebook).filter(({ cases }) => cases.length > 0)
+  for (const question of [...assumptions, ...notices, ...aboutUnclaimed(gradebook), ...aboutPlatforms]) {
+    printQuestion(question)
+  }
 
   print(
     `\n${bold(join(folder, "scores.csv"))}, ${feedbackFolder}/ (a page for each student), and ${join(outFolderOf(course), "grades.csv")}`,
   )
-  return waiting.length === 0 && refused.length === 0
+  return waiting.length === 0 && refused.length === 0 && aboutPlatforms.length === 0
 }
 
 function gradePapers(

@@ -11,7 +11,7 @@ import { flaws } from "../../exam/bank/flaws.ts"
 import { findItem } from "../../exam/bank/topics.ts"
 import type { OwnQuestions } from "../../exam/exam-paper.ts"
 import { ownChange, ownExplanation } from "../../exam/questions.ts"
-import { readText } from "../csv.ts"
+import { readText } from "../text-files.ts"
 import { courseFiles } from "../grade/settings/layout.ts"
 
 const ids = flaws.map(({ id }) => id)

@@ -37,6 +37,7 @@ export async function gradeOne(
     collections: collected.map(({ collection }) => collection),
     markings: [],
     memberships: [],
+    exported: [],
     worksheets: [],
     openSubmission: () => undefined,
     pathOfUpload: () => undefined,

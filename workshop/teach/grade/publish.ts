@@ -8,6 +8,7 @@ import { aboutAssumptions } from "./out/assumptions.ts"
 import type { ScoreChange } from "./out/changes.ts"
 import type { OpenQuestion } from "./out/question.ts"
 import { writeOut, type OutOptions } from "./out/write-out.ts"
+import { newlyExported } from "./out/platforms/platform-files.ts"
 import { Authors } from "./score/authors.ts"
 import { computeGradebook, newMemberships, type Gradebook } from "./score/gradebook.ts"
 import { commentsFolderOf, readComments } from "./settings/comments.ts"
@@ -46,6 +47,7 @@ export function publish(folder: string, store: FactStore, options: OutOptions): 
       for (const file of [courseFiles.settings, courseFiles.roster]) store.keepVersionOf(file, Date.now())
     }
     store.addMemberships(newMemberships(gradebook), Date.now())
+    store.addExported(newlyExported(gradebook), Date.now())
 
     // The instructor can then save a comment without having to know what its folder is called.
     for (const { stage } of gradebook.projects) mkdirSync(join(folder, commentsFolderOf(stage)), { recursive: true })

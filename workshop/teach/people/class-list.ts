@@ -1,8 +1,8 @@
 /** Reads a list of students, as an instructor writes it or as a platform exports it. */
 import { UsageError } from "../../lib/usage-error.ts"
 import { formatSome, oneLine } from "../../lib/text/style.ts"
-import { filledIn, formatRow, parseTable, type Cells, type Table, type TableRow } from "../csv.ts"
-import { readText } from "../text-files.ts"
+import { filledIn, findTable, formatRow, parseTable, type Cells, type Table, type TableRow } from "../csv.ts"
+import { decodeFile, readText, warnOnce } from "../text-files.ts"
 import {
   idIn,
   isLabelRow,
@@ -13,7 +13,7 @@ import {
   textsIn,
   type ColumnKind,
 } from "./columns.ts"
-import { formatPerson, isSamePerson, type Person } from "./person.ts"
+import { formatPerson, isNamedByPlatform, isSamePerson, type Person } from "./person.ts"
 
 export const moodleTimeHeading = "Last modified (submission)"
 
@@ -33,17 +33,50 @@ export interface ClassList {
   readonly pointsPossible?: Cells | undefined
 }
 
+interface ParsedClassList extends ClassList {
+  /** The students whose rows could also be the titles of sections. */
+  readonly doubtful: readonly Person[]
+}
+
 export const toPlainRow = (person: Person): ClassListRow => ({ person, otherIds: [], cells: [] })
 
 /** @throws UsageError */
-export const readClassList = (file: string): ClassList => parseClassList(file, readText(file))
+export function readClassList(file: string): ClassList {
+  const { doubtful, ...classList } = parseClassList(file, readText(file))
+
+  if (doubtful.length > 0) {
+    const names = formatSome(doubtful.map(({ student }) => `"${student}"`))
+    warnOnce(
+      `${file} has only a name for ${names}, unlike for the other students. Add each one's id or email address, or delete the row if it is the title of a section`,
+    )
+  }
+  return classList
+}
+
+const countKnown = (cells: Cells): number => new Set(cells.flatMap((cell) => kindOf(cell) ?? [])).size
+
+/**
+ * Reads an earlier version of the roster, if it is a worksheet from Moodle. It was accepted at the time, and cannot be
+ * corrected any more, so nothing in it is questioned.
+ */
+export function readKeptWorksheet(file: string): ClassList | undefined {
+  const { text } = decodeFile(file)
+  if (!text.includes(moodleTimeHeading)) return undefined
+
+  const table = findTable(file, text, countKnown)
+  const nameIn = nameReaderFor(table)
+  return {
+    heading: table.heading,
+    rows: table.rows.flatMap(({ cells }) => toRow(table.heading, cells, nameIn(cells)) ?? []),
+  }
+}
 
 /**
  * Parses a class list, which has either a name on each line, or a table with a row that names its columns.
  * @throws UsageError
  */
-export function parseClassList(file: string, text: string): ClassList {
-  const table = parseTable(file, text, (cells) => new Set(cells.flatMap((cell) => kindOf(cell) ?? [])).size)
+export function parseClassList(file: string, text: string): ParsedClassList {
+  const table = parseTable(file, text, countKnown)
   const { heading } = table
 
   if (heading.length <= 1) requireOneColumn(file, table)
@@ -59,7 +92,9 @@ export function parseClassList(file: string, text: string): ClassList {
     )
   }
 
-  return { heading, rows, pointsPossible: table.rows.find(({ cells }) => cells[0] === pointsLabel)?.cells }
+  const pointsPossible = table.rows.find(({ cells }) => cells[0] === pointsLabel)?.cells
+  const unusual = areMostWide(table) ? rows.filter((row) => !isWide(row) && !isNamedByPlatform(row.person)) : []
+  return { heading, rows, pointsPossible, doubtful: unusual.map(({ person }) => person) }
 }
 
 const howToNameColumns =
@@ -100,24 +135,28 @@ const pointsLabel = "Points Possible"
 const isCanvasOwnRow = ([first, second]: Cells): boolean =>
   first === pointsLabel || first === "Student, Test" || (first === "Student" && second === "Test")
 
+const isWide = ({ cells }: { readonly cells: Cells }): boolean => filledIn(cells).length > 1
+
+/** Whether a row with a single cell stands out. */
+function areMostWide({ rows }: Table): boolean {
+  const others = rows.filter(({ cells }) => !isLabelRow(cells, { mayBeTeam: true }))
+  return others.filter(isWide).length >= others.length / 2
+}
+
 function rowsInTable(file: string, all: Table): readonly ClassListRow[] {
   const { heading } = all
-  const isWide = ({ cells }: TableRow): boolean => filledIn(cells).length > 1
-  const hasOnlyNames = !all.rows.some((row) => isWide(row) && !isLabelRow(row.cells))
+  const hasOnlyNames = !areMostWide(all)
 
   const table = { heading, rows: all.rows.filter(({ cells }) => !isLabelRow(cells, { mayBeTeam: hasOnlyNames })) }
   requireKnownColumns(file, table)
 
   const nameIn = nameReaderFor(table)
-  const areMostWide = table.rows.filter(isWide).length >= table.rows.length / 2
-  const lastWide = table.rows.findLast(isWide)?.number ?? 0
-
   return table.rows.flatMap((row) => {
     const student = toRow(heading, row.cells, nameIn(row.cells))
     if (student === undefined || isCanvasOwnRow(row.cells)) return []
 
     requireIntactIdentity(file, heading, row)
-    if (areMostWide && !isWide(row)) requireStudent(file, heading, row, row.number > lastWide)
+    if (!hasOnlyNames && !isWide(row)) requireStudent(file, heading, row)
 
     const { email } = student.person
     if (email !== null && !email.includes("@")) {
@@ -140,17 +179,14 @@ function toRow(heading: Cells, cells: Cells, name: string | undefined): ClassLis
   return { person: { student, id, email }, otherIds: [...textsOf("otherId"), ...textsOf("login")], cells }
 }
 
-/** Two or more words of letters, of which the last is more than an initial. */
-const wholeName = /^[\p{L}\p{M}'’.,-]+( [\p{L}\p{M}'’.,-]+)* \p{Lu}[\p{L}\p{M}'’.-]+$/u
+/** A single word such as `ben42`, or words of letters of which the last is more than an initial. */
+const plausibleName = /^[\p{L}\p{N}][^\s:]*$|^([\p{L}\p{M}'’.,()-]+ )+\p{L}[\p{L}\p{M}'’.-]+$/u
 
-/**
- * A row with a single cell, among rows that have more, is often a remark or the title of a section.
- * @param isAtEnd  whether no fuller row follows, so that it cannot be a title such as "Tuesday Morning"
- */
-function requireStudent(file: string, heading: Cells, row: TableRow, isAtEnd: boolean): void {
+/** A row with a single cell, among rows that have more, is often a remark or the title of a section. */
+function requireStudent(file: string, heading: Cells, row: TableRow): void {
   const [text = ""] = filledIn(row.cells)
   const kind = kindOf(heading[row.cells.indexOf(text)] ?? "")
-  if (kind === "name" ? isAtEnd && wholeName.test(text) : /^\S*[\d@]\S*$/.test(text)) return
+  if (kind === "name" ? plausibleName.test(text) : /^\S*[\d@]\S*$/.test(text)) return
 
   throw new UsageError(
     `${formatRow(file, row)}: unlike the other rows, this has only one cell. If it is a student, add their id or email address, and otherwise delete it`,

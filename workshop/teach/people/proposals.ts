@@ -11,6 +11,10 @@ const spellingsOf = memoize((name: string): readonly string[] => {
   return words.map((_, i) => lettersOf([...words.slice(i), ...words.slice(0, i)]))
 })
 
+/** Whether a platform, which drops punctuation and may put the last name first, could have made a name from another. */
+export const isSpellingOf = (name: string, original: string): boolean =>
+  spellingsOf(original).includes(lettersOf(wordsOf(name)))
+
 /** Returns the students who might call themselves by this name, such as `wei`, `liwei` or `Wei Li, final`. */
 function bearersOf(name: string, roster: Roster): readonly Student[] {
   const letters = lettersOf(wordsOf(name))

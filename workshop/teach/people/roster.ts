@@ -34,11 +34,12 @@ export class Roster {
   readonly #byWord = new Index()
   readonly #logins = new Map<Student, readonly string[]>()
 
-  constructor({ heading, rows }: ClassList) {
+  constructor(classList: ClassList) {
+    const { heading, rows } = classList
     const taken = new Set<string>()
 
     this.heading = heading
-    this.classList = { heading, rows }
+    this.classList = classList
     this.students = rows.map(({ person, otherIds, cells }) => {
       const student = { ...person, cells, folderName: takeName(withLastingIdentifier(person), taken) }
       this.#byEmail.add(student, [person.email])

@@ -6,6 +6,7 @@ import {
   type Collection,
   type Entry,
   type ExamMarking,
+  type ExportedGrade,
   type Membership,
   type Result,
 } from "../../teach/grade/facts/facts.ts"
@@ -61,6 +62,7 @@ interface MadeUpCourse {
   readonly collections?: readonly Collection[]
   readonly markings?: readonly ExamMarking[]
   readonly memberships?: readonly Membership[]
+  readonly exported?: readonly ExportedGrade[]
   readonly comments?: readonly CommentFile[]
   /** The results of the submissions whose ids do not say what passes. */
   readonly results?: Readonly<Record<string, readonly Result[]>>
@@ -79,6 +81,7 @@ export function gradebookOf(madeUp: MadeUpCourse): Gradebook {
 
   const withoutFiles = {
     memberships: madeUp.memberships ?? [],
+    exported: madeUp.exported ?? [],
     worksheets: [],
     openSubmission: () => undefined,
     pathOfUpload: () => undefined,

@@ -4,7 +4,7 @@ import iconv from "iconv-lite"
 import { describe, expect, test } from "vitest"
 import { readEntries } from "../../teach/exam/answer-files.ts"
 import { parseTime } from "../../teach/grade/settings/times.ts"
-import { parseClassList } from "../../teach/people/class-list.ts"
+import { parseClassList, readKeptWorksheet } from "../../teach/people/class-list.ts"
 import { formatPerson } from "../../teach/people/person.ts"
 import { decodeFile } from "../../teach/text-files.ts"
 import { person } from "../helpers/course.ts"
@@ -67,6 +67,18 @@ describe("a roster", () => {
     expect(read(text)).toEqual(students)
   })
 
+  test("names the students whose rows could be the titles of sections", () => {
+    const { rows, doubtful } = parseClassList("roster.csv", `name,id,email\nTuesday Morning,,\n${ada}\nCy,,\n${ben}`)
+
+    expect(rows).toHaveLength(4)
+    expect(doubtful.map(formatPerson)).toEqual(["Tuesday Morning", "Cy"])
+  })
+
+  test("that was kept is read even if it would be refused today", () => {
+    const kept = save("Identifier,Full name,Email address,Last modified (submission)\nParticipant 1,Ada,ada,-,more")
+    expect(readKeptWorksheet(kept)?.rows).toMatchObject([{ person: { id: "Participant 1" } }])
+  })
+
   test.each([
     ["name,id\nAda Roth,2.02701E+11", /row 2 .*2\.02701E\+11.*rounded/],
     ["name;id\nAda Roth;2,02701E+11", /row 2 .*rounded/],
@@ -77,7 +89,6 @@ describe("a roster", () => {
     [`name,id,email\nRoth, Ada,1,ada@x`, /row 2 .*more cells than headings/],
     [`name,id,email\nRoth, Ada,1\n${ben}`, /row 2 .*expected an email address/],
     [`name,id,email\n"${ada}\nBen Lund",2,ben@x`, /row 2 .*quotation mark/],
-    [`name,id,email\nTuesday Morning,,\n${ada}`, /row 2 .*only one cell/],
     ["Name;Vorname;ID\nRoth;Ada Marie;1\nvon Lund;Ben;2", /first names.*"Name" and "Vorname"/],
     ["Raft 2027\n\nAda Roth\nBen Lund", /row 1 .*title/],
   ])("is refused with the cause: %j", (text, cause) => {

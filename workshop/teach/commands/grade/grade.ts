@@ -6,9 +6,10 @@ import { availableParallelism } from "node:os"
 import { resolve, sep } from "node:path"
 import { collect, type Collected } from "../../grade/collect/collect.ts"
 import { findSubmissions } from "../../grade/collect/find-submissions.ts"
+import { withGroupsResolved } from "../../grade/collect/moodle-groups.ts"
 import { formatAuthors, type IsStudent, type Source } from "../../grade/collect/source.ts"
 import { FactStore } from "../../grade/facts/fact-store.ts"
-import { hasCodeToRun, type Entry } from "../../grade/facts/facts.ts"
+import { hasCodeToRun, type Collection, type Entry } from "../../grade/facts/facts.ts"
 import { describeProblems } from "../../grade/out/open-questions.ts"
 import { decisionsIn, publish, readGradebook, recordOwners } from "../../grade/publish.ts"
 import type { Shard } from "../../grade/run/run-missing.ts"
@@ -133,7 +134,18 @@ function lookAt({ path, projects }: Request, folder: string): Look {
 
   // The time is taken first. What the look does not find was then missing at this time too.
   const time = Date.now()
-  return { ...findSubmissions(path, { isStudent: isStudentIn(folder) }), time }
+  const source = findSubmissions(path, { isStudent: isStudentIn(folder) })
+  const work = withGroupsResolved(source.work, readRoster(folder).classList, () =>
+    collectionsApartFrom(projects, folder),
+  )
+  return { ...source, work, time }
+}
+
+/** The collections of the other projects that are not void. */
+function collectionsApartFrom(projects: readonly Stage[], folder: string): readonly Collection[] {
+  const voided = isCourse(folder) ? openCourse(folder).settings.void.map(({ collection }) => collection) : []
+  const { collections } = new FactStore(folder).read()
+  return collections.filter(({ id, project }) => !voided.includes(id) && !projects.some(({ n }) => n === project))
 }
 
 function isStudentIn(folder: string): IsStudent {

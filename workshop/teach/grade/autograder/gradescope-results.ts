@@ -1,12 +1,10 @@
 /** Formats a result as Gradescope's `results.json`: https://gradescope-autograders.readthedocs.io/en/latest/specs/ */
-import type { EarlierSubmissions } from "../collect/gradescope.ts"
+import type { SubmissionHistory } from "../collect/gradescope.ts"
 import type { CountedBefore } from "../collect/source.ts"
 import { formatFeedback, formatOverview, formatProjectFeedback } from "../out/feedback.ts"
 import { formatOutcome, formatProjectHeading } from "../out/sentences.ts"
-import { arrivalAt, isProvedAfter } from "../score/arrival.ts"
 import { totalOf, type Gradebook, type Row } from "../score/gradebook.ts"
-import { latenessOf, type Deadline } from "../score/lateness.ts"
-import { scoreFor } from "../score/points.ts"
+import { scoreAt } from "../score/lateness.ts"
 import type { ProjectScore } from "../score/project-score.ts"
 import type { Settings } from "../settings/settings.ts"
 import { formatTime } from "../settings/times.ts"
@@ -16,7 +14,7 @@ import { formatTime } from "../settings/times.ts"
  * Gradescope hands back only the latest earlier results, so each result passes on our notes about the best so far. A
  * run that is killed loses them, and then the earlier totals are all that is left.
  */
-export function toGradescope(gradebook: Gradebook, row: Row, before: EarlierSubmissions): object {
+export function toGradescope(gradebook: Gradebook, row: Row, before: SubmissionHistory): object {
   const { countedBefore = [], bestEarlierScore = 0 } = before
   const { settings } = gradebook
 
@@ -67,15 +65,9 @@ function betterThan(score: ProjectScore, countedBefore: readonly CountedBefore[]
   const { project, outcome, deadline } = score
 
   const notes = countedBefore.filter((note) => note.project === project.stage.n)
-  const scored = notes.map((note) => ({ note, score: scoreOf(note, project.points, deadline, settings) }))
+  const scored = notes.map((note) => ({ note, score: scoreAt(note, project.points, deadline, settings) }))
   const [best] = scored.toSorted((a, b) => b.score - a.score)
   return best && best.score > (outcome.score ?? 0) ? best : undefined
-}
-
-function scoreOf({ share, time }: CountedBefore, points: number, deadline: Deadline, settings: Settings): number {
-  const arrival = arrivalAt(time, "platform")
-  if (isProvedAfter(arrival, deadline.closes ?? Infinity)) return 0
-  return scoreFor(share, points, latenessOf(arrival, deadline, settings).penaltyPercent)
 }
 
 function noteFor({ project, best }: ProjectScore): CountedBefore | undefined {

@@ -82,7 +82,8 @@ function findingsIn(found: FoundWork, projects: readonly Stage[], look: Look, se
     const upload = found.commit === undefined || unreadable.length > 0 ? copy : undefined
     const { commit, remarks } = read(undefined)
     const allRemarks = [...(upload?.remarks ?? []), ...notes.remarks, ...remarks]
-    const common = { commit, upload: upload?.id, remarks: atMost(maxRemarks, allRemarks), files: ownFiles }
+    const earlier = found.earlier?.filter(({ project = stage.n }) => project === stage.n)
+    const common = { commit, upload: upload?.id, remarks: atMost(maxRemarks, allRemarks), files: ownFiles, earlier }
 
     const entries: Entry[] = []
     const submissions = new Map<string, ProjectFiles>()

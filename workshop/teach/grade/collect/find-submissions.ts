@@ -12,6 +12,7 @@ import { UsageError } from "../../../lib/usage-error.ts"
 import { oneLine, messageOf } from "../../../lib/text/style.ts"
 import { moodleId } from "../../people/person.ts"
 import { findInBranches } from "./branches.ts"
+import { canvasName, importsIn, isAnonymousName, withoutSuffix } from "./canvas-names.ts"
 import { unpackInto, whatIsLeftOutOf, type LeftOut } from "./class-archive.ts"
 import { withClonesFetched } from "./clones.ts"
 import { exportMetadata, findInExport } from "./gradescope.ts"
@@ -134,6 +135,13 @@ function findInFolder({ folder: path, leftOut }: ClassFolder, source: string, is
     )
   }
 
+  const names = entriesIn(path).map(([name]) => name)
+  if (names.length > 0 && names.every(isAnonymousName)) {
+    throw new UsageError(
+      `${source}: this download from Canvas has anonymous grading, so it does not say whose the work is. Turn that off, and download it again`,
+    )
+  }
+
   const inner = wholeClassIn(path, source, isStudent)
   if (inner !== undefined && isFile(inner)) return findInFolder(unpacked(inner), source, isStudent)
 
@@ -172,9 +180,8 @@ function wholeClassIn(folder: string, source: string, isStudent: IsStudent): str
   )
 }
 
-/** The names that learning platforms give to submissions. Moodle's are the same with or without folders. */
+/** The names that Moodle gives to submissions, which are the same with or without folders. */
 const moodleName = /^(?<student>.+?)_(?<id>\d+)_assignsubmission_(?:file|onlinetext)_?(?<file>.*)$/s
-const canvasName = /^(?<student>[^_@]+)(?<late>_late)?_(?<id>\d+)_\d+_(?<file>.*)$/is
 
 /** The dot in an email address does not begin an extension, unless what follows is a well-known one. */
 function withoutExtension(name: string): string {
@@ -285,9 +292,11 @@ function placeOf(items: readonly Item[]): Pick<FoundWork, "folder" | "incomplete
 
   const folder = scratchFolder()
   try {
+    const imports = importsIn(items.filter(({ file, isFolder }) => !isFolder && isCode(file)).map(({ path }) => path))
+
     for (const { name, file, path, isFolder } of items) {
-      // Canvas adds a number to resubmitted files. The whole name is the last resort, since no other item has it.
-      const names = [file.replace(/^([\w-]+)-\d+\.ts$/, "$1.ts"), file]
+      // The whole name is the last resort, since no other item has it.
+      const names = [withoutSuffix(file, imports), file]
       const copy = join(folder, names.find((each) => !existsSync(join(folder, each))) ?? name)
 
       if (isFolder) copyFolder(path, copy)

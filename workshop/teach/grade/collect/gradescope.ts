@@ -9,7 +9,7 @@ import * as z from "zod"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { messageOf, oneLine } from "../../../lib/text/style.ts"
 import { isSamePerson, type Person } from "../../people/person.ts"
-import type { FoundWork, Source } from "./source.ts"
+import type { EarlierSubmission, FoundWork, Source } from "./source.ts"
 
 /** The file in an export that lists the students and the time for each submission. */
 export const exportMetadata = "submission_metadata.yml"
@@ -61,15 +61,32 @@ const results = z
   })
   .transform(({ tests, extra_data }) => ({
     notes: [...extra_data.notes, ...tests.flatMap((test) => test.extra_data ?? [])],
-    sumOfTests: tests.reduce((sum, { score }) => sum + score, 0),
+    sumOfTests: tests.length > 0 ? tests.reduce((sum, { score }) => sum + score, 0) : undefined,
   }))
-  .catch({ notes: [], sumOfTests: 0 })
+  .catch({ notes: [], sumOfTests: undefined })
 
 const exportedSubmission = z.object({
   ":submitters": z.array(z.object({ ":name": optionalText, ":sid": optionalText, ":email": optionalText })).default([]),
   ":created_at": rubyTime.optional(),
+  ":score": shownScore,
   ":results": results,
+  ":history": z.array(z.object({ ":created_at": rubyTime, ":score": shownScore })).catch([]),
 })
+
+/** Scores are rounded to hundredths. */
+const roundingError = 0.005
+
+/**
+ * Finds the earlier submissions that may be better than the one in the export. Our notes name them, unless a run was
+ * killed. Then the history still has a better total, although not how it is made up.
+ */
+function earlierThan(about: z.infer<typeof exportedSubmission>): readonly EarlierSubmission[] {
+  const { notes, sumOfTests } = about[":results"]
+  const [best] = about[":history"].toSorted((a, b) => b[":score"] - a[":score"])
+
+  const isUnexplained = best !== undefined && best[":score"] - (sumOfTests ?? about[":score"]) > roundingError
+  return isUnexplained ? [...notes, { time: best[":created_at"], share: 1 }] : notes
+}
 
 const exported = z.record(z.string(), exportedSubmission)
 
@@ -119,7 +136,12 @@ export function findInExport(path: string): Source {
     const authors = people.map((person, i) =>
       isOnlyName(person, everyone) ? { ...person, id: `${name}.${i + 1}` } : person,
     )
-    const found = { authors, time: about[":created_at"], countedBefore: about[":results"].notes }
+    const found = {
+      authors,
+      time: about[":created_at"],
+      countedBefore: about[":results"].notes,
+      earlier: earlierThan(about),
+    }
 
     if (folders.has(name)) return { ...found, folder: join(path, name) }
     return { ...found, folder: join(path, ".missing"), incomplete: `the export has no folder ${name}` }
@@ -142,7 +164,7 @@ const forAutograder = z.object({
 })
 
 /** What Gradescope tells an autograder about the student's earlier submissions. */
-export interface EarlierSubmissions extends Pick<FoundWork, "countedBefore"> {
+export interface SubmissionHistory extends Pick<FoundWork, "countedBefore"> {
   /** The best total among them. */
   readonly bestEarlierScore?: number
 }
@@ -151,7 +173,7 @@ export interface EarlierSubmissions extends Pick<FoundWork, "countedBefore"> {
  * Finds the submission in an autograder. Its folder is next to the metadata `file`. When an instructor tests the
  * autograder, the metadata lists no users.
  */
-export function findInAutograder(file: string): FoundWork & EarlierSubmissions {
+export function findInAutograder(file: string): FoundWork & SubmissionHistory {
   const { created_at, users, previous_submissions } = readMetadata(file, forAutograder, JSON.parse)
   const folder = resolve(dirname(file), "submission")
   if (!existsSync(folder)) throw new UsageError(`${file}: expected the student's files in ${folder}`)

@@ -41,6 +41,11 @@ const entry = z.object({
   time: z.number().nullable(),
   /** Whether it is from Canvas, which marks late work, and has not marked this. */
   isNotMarkedLate: z.literal(true).optional(),
+  /** The earlier submissions that Gradescope has counted in place of this one. Its export does not have their files. */
+  earlier: z
+    .array(z.object({ submission: z.string().optional(), time: z.number(), share: z.number() }))
+    .readonly()
+    .optional(),
   commit: z.string().nullable(),
   /** The address of the git repository that the work is from, if any. For a clone, it ends in `#branch`. */
   repository: z.string().nullable(),
@@ -110,6 +115,15 @@ export const examMarking = z.object({
   papers: z.array(markedPaper).readonly(),
 })
 
+/** A grade that a file for Canvas or Moodle has had. If the platform has it, a later file may replace it. */
+export interface ExportedGrade {
+  /** As in `project 4`. */
+  readonly assignment: string
+  /** The platform's id for the student. */
+  readonly id: string
+  readonly grade: number
+}
+
 export type Entry = Readonly<z.infer<typeof entry>>
 export type Collection = Readonly<z.infer<typeof collection>>
 export type Membership = Readonly<z.infer<typeof membership>>
@@ -143,6 +157,7 @@ export interface Facts {
   readonly collections: readonly Collection[]
   readonly markings: readonly ExamMarking[]
   readonly memberships: readonly Membership[]
+  readonly exported: readonly ExportedGrade[]
   /** The versions of the roster that were Moodle's grading worksheets, which have the times of submissions. */
   readonly worksheets: readonly ClassList[]
   /** Returns `undefined` if this copy of the course folder lacks the submission. */

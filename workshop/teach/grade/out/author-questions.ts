@@ -16,14 +16,17 @@ const distinct = (all: readonly Unclaimed[]): readonly Unclaimed[] => [
 export function aboutUnclaimed({ unclaimed, rows }: Gradebook): readonly OpenQuestion[] {
   const all = distinct(unclaimed)
 
-  const proposals = all.flatMap(({ alias, proposal }) =>
-    proposal ? `${formatAlias(alias, quoteStudent(proposal))} # ${formatPerson(proposal)}` : [],
-  )
+  const groups = all.filter(({ reason }) => reason === "may be a group")
+  const proposals = all
+    .filter((each) => !groups.includes(each))
+    .flatMap(({ alias, proposal }) =>
+      proposal ? `${formatAlias(alias, quoteStudent(proposal))} # ${formatPerson(proposal)}` : [],
+    )
   const formatOpen = ({ alias, candidates }: Unclaimed): string => {
     const choices = candidates.map((student) => `${student.student} is ${quoteStudent(student)}`)
     return formatAlias(alias, "STUDENT") + (choices.length > 0 ? ` # ${formatSome(choices)}` : "")
   }
-  const others = all.filter(({ proposal, reason }) => !proposal && reason !== "has left")
+  const others = all.filter(({ proposal, reason }) => !proposal && reason === "no evidence")
   const left = all.filter(({ reason }) => reason === "has left")
 
   const waiting = rows.filter(({ projects }) =>
@@ -41,6 +44,10 @@ export function aboutUnclaimed({ unclaimed, rows }: Gradebook): readonly OpenQue
     {
       text: `The work of these authors is kept but not scored, because roster.csv does not say who they are. Add them there, or copy each line to "aliases" in course.yaml and fill in the student, or list the name under "ignored".${effect}`,
       cases: others.map(formatOpen),
+    },
+    {
+      text: `These uploads have a student's number but another name, as in a group assignment, so they are not scored yet. Copy each line to "aliases" in course.yaml, and fill in all the members, or the one student whose name has changed.${effect}`,
+      cases: groups.map(({ alias }) => formatAlias(alias, "[STUDENT, STUDENT]")),
     },
     {
       text: 'This work was given to somebody who is no longer in roster.csv. If they have left, copy its line to "ignored" in course.yaml. If only their id or address has changed, write the same name under "aliases", followed by a colon and the student.',
@@ -83,5 +90,6 @@ export const reasons: Readonly<Record<Attribution["reason"], string>> = {
   assumed: "An earlier release went by its name.",
   ignored: 'It is listed under "ignored".',
   "no evidence": "It waits for your answer.",
+  "may be a group": "Its name may be a group's, so it waits for your answer.",
   "has left": "Its student is no longer on the roster.",
 }

@@ -5,6 +5,7 @@
 import { count, formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
+import { noticesAboutPlatforms, questionsAboutPlatforms } from "./platforms/platform-files.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import type { ProjectScore } from "../score/project-score.ts"
@@ -43,6 +44,7 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
     aboutUnbegun(gradebook),
     ...aboutUnclaimed(gradebook),
     aboutUncollected(gradebook),
+    aboutUnexported(gradebook),
     aboutExtensions(gradebook),
     aboutUnreadable(gradebook),
     ...aboutUntimed(gradebook),
@@ -51,6 +53,7 @@ export function openQuestions(gradebook: Gradebook, problems: readonly RunProble
     ...describeProblems(gradebook, problems),
     aboutUntried(gradebook, problems),
     aboutExams(gradebook),
+    ...questionsAboutPlatforms(gradebook),
   ]
   return questions.filter(({ cases }) => cases.length > 0)
 }
@@ -75,6 +78,14 @@ function aboutUncollected(gradebook: Gradebook): OpenQuestion {
   }
 }
 
+function aboutUnexported(gradebook: Gradebook): OpenQuestion {
+  const waiting = allScores(gradebook).filter(({ score }) => waitsFor(score) === "export")
+  return {
+    text: "Gradescope has shown these students a better score for an earlier submission, which no export had. Activate their best submission there and collect a new export, or set their scores by hand.",
+    cases: waiting.map(describeWhose),
+  }
+}
+
 function aboutExtensions(gradebook: Gradebook): OpenQuestion {
   const scores = allScores(gradebook).map(({ score }) => score)
 
@@ -87,7 +98,7 @@ function aboutExtensions(gradebook: Gradebook): OpenQuestion {
   })
 
   return {
-    text: 'The dates of these extensions in Moodle could not be read. Copy each line to "extensions" in course.yaml, and fill in its date.',
+    text: 'The dates of these extensions or overrides in Moodle could not be read. Copy each line to "extensions" in course.yaml, and fill in its date.',
     cases,
   }
 }
@@ -251,7 +262,12 @@ function countByProject(submissions: readonly StudentsSubmission[]): readonly st
 
 /** What the instructor should know, although nothing waits for a decision. */
 export function notices(gradebook: Gradebook): readonly OpenQuestion[] {
-  const all = [aboutNotDue(gradebook), ...noticesAboutAuthors(gradebook), aboutInconsistent(gradebook)]
+  const all = [
+    aboutNotDue(gradebook),
+    ...noticesAboutAuthors(gradebook),
+    aboutInconsistent(gradebook),
+    ...noticesAboutPlatforms(gradebook),
+  ]
   return all.filter(({ cases }) => cases.length > 0)
 }
 

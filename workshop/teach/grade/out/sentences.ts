@@ -71,6 +71,9 @@ export function describeOutcome(score: ProjectScore, timeZone: string): string |
       if (outcome.waitsFor === "download") {
         return "There is no score yet, because the work in Moodle has not been collected."
       }
+      if (outcome.waitsFor === "export") {
+        return "There is no score yet, because an earlier submission in Gradescope has not been collected."
+      }
       if (outcome.waitsFor === "confirmation") {
         return "There is no score yet, because the work that was collected may be that of another week."
       }

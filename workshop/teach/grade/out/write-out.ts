@@ -7,12 +7,13 @@ import { hasCode } from "../../../lib/files.ts"
 import type { Student } from "../../people/roster.ts"
 import { badPathCodes } from "../collect/unpack.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
+import { formatForPlatforms, isForPlatform } from "./platforms/platform-files.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook, Row } from "../score/gradebook.ts"
 import { recordChanges, type ScoreChange } from "./changes.ts"
 import { codeFolderOf, readCode, withHarmlessPaths } from "./code.ts"
 import { formatFeedback } from "./feedback.ts"
-import { formatForCanvas, formatForMoodle, formatGrades, isForPlatform } from "./grades-csv.ts"
+import { formatGrades } from "./grades-csv.ts"
 import { formatHistoryPage, historyPath, historyStylesPath } from "./history-page.tsx"
 import { pageStyles } from "./page.tsx"
 import { formatReportPage } from "./report.tsx"
@@ -47,8 +48,7 @@ function filesAboutClass(gradebook: Gradebook, { problems, isLive }: OutOptions)
     ["addresses.tsv", addresses.join("")],
     ["clones.tsv", formatClones(gradebook)],
     [historyStylesPath, pageStyles()],
-    ...formatForCanvas(gradebook),
-    ...formatForMoodle(gradebook),
+    ...formatForPlatforms(gradebook),
   ])
 
   if (isLive) files.set("wall.html", formatWallPage(gradebook))

@@ -4,8 +4,9 @@
  */
 import { memoize } from "../../../lib/memoize.ts"
 import { formatSome } from "../../../lib/text/style.ts"
+import { isFromCanvas } from "../../people/canvas.ts"
 import { foldCase, formatPerson, hasMoodleId, isNamedByPlatform, type Person } from "../../people/person.ts"
-import { sharersOf } from "../../people/proposals.ts"
+import { isSpellingOf, sharersOf } from "../../people/proposals.ts"
 import type { Match, Roster, Student } from "../../people/roster.ts"
 import type { Facts, Membership } from "../facts/facts.ts"
 import { assumedStudent, isFormat1 } from "../facts/format-1.ts"
@@ -17,7 +18,8 @@ export interface Attribution {
   readonly upload: Upload
   /** Usually one, several for a team, none if the author is ignored, and `undefined` until the instructor says. */
   readonly students: readonly Student[] | undefined
-  readonly reason: Match["by"] | "alias" | "first given" | "assumed" | "ignored" | "no evidence" | "has left"
+  readonly reason:
+    Match["by"] | "alias" | "first given" | "assumed" | "ignored" | "no evidence" | "may be a group" | "has left"
   /** The student that the roster points to now, if the upload was first given to another. */
   readonly rival?: Student | undefined
 }
@@ -72,9 +74,11 @@ export class Authors {
   #attribute(upload: Upload): Omit<Attribution, "upload"> {
     const { author, hasNamesake, collection } = upload
     const names = namesOf(upload)
-    const match =
-      this.#roster.match(author, hasNamesake) ??
-      this.#roster.match(this.#participants.get(author.id) ?? author, hasNamesake)
+    const mayBeGroup = this.#mayBeGroup(upload)
+    const match = mayBeGroup
+      ? undefined
+      : (this.#roster.match(author, hasNamesake) ??
+        this.#roster.match(this.#participants.get(author.id) ?? author, hasNamesake))
 
     const isIgnored = names.some((name) => this.#ignored.has(name))
 
@@ -93,7 +97,7 @@ export class Authors {
     const assumed = !match && collection && isFormat1(collection) ? assumedStudent(author, this.#roster) : undefined
     const found = match?.student ?? assumed
     const [student = found, ...partners] = present
-    if (!student) return { students: undefined, reason: "no evidence" }
+    if (!student) return { students: undefined, reason: mayBeGroup ? "may be a group" : "no evidence" }
     this.#record(upload, [student])
 
     // An exam paper is one student's.
@@ -103,6 +107,19 @@ export class Authors {
     const students = [student, ...partners]
     if (student !== found) return { students, reason: "first given", rival: match?.student }
     return { students, reason: match?.by ?? "assumed" }
+  }
+
+  /**
+   * Whether an upload has a student's number, but not their name. Canvas gives a group's work the group's name and the
+   * id of one member, and Moodle gives it the group's number, which a participant can have too.
+   */
+  #mayBeGroup({ author, collection }: Upload): boolean {
+    if (!collection || isFormat1(collection) || author.id === null || author.email !== null) return false
+
+    const inCanvas = isFromCanvas(this.#roster) ? this.#roster.named(author.id) : []
+    const owner = this.#participants.get(author.id) ?? inCanvas.find(({ id }) => id === author.id)
+    const isAnonymous = author.id.startsWith(`${author.student} `)
+    return owner !== undefined && !isAnonymous && !isSpellingOf(author.student, owner.student)
   }
 
   #studentsByAlias(upload: Upload, match: Match | undefined): Omit<Attribution, "upload"> | undefined {

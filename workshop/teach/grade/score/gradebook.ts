@@ -11,7 +11,7 @@ import { defaultPoints, type Settings } from "../settings/settings.ts"
 import { Authors } from "./authors.ts"
 import { commentsByStudent, type Comments } from "./comments.ts"
 import { Decisions } from "./decisions.ts"
-import { rowsIn, withMoodleTimes, worksheetFor } from "./moodle-worksheets.ts"
+import { rowsIn, usesOverrides, withMoodleTimes, worksheetFor } from "./moodle-worksheets.ts"
 import { sumOf, type Outcome, type OutOf } from "./outcome.ts"
 import { roundToHundredths } from "./points.ts"
 import { scoreProject, type ProjectScore } from "./project-score.ts"
@@ -56,6 +56,7 @@ export interface Gradebook {
   readonly collections: readonly (Collection & { readonly voidReason: string | undefined })[]
   /** The uploads that are nobody's yet, and are therefore not scored. */
   readonly unclaimed: readonly Unclaimed[]
+  readonly exported: Facts["exported"]
   readonly pathOfUpload: Facts["pathOfUpload"]
   readonly openSubmission: Facts["openSubmission"]
 }
@@ -104,6 +105,7 @@ export function computeGradebook(course: Course, roster: Roster, stored: Facts):
     rows,
     collections: facts.collections.map((each) => ({ ...each, voidReason: decisions.whyCollectionIsVoid(each) })),
     unclaimed,
+    exported: facts.exported,
     pathOfUpload: facts.pathOfUpload,
     openSubmission: facts.openSubmission,
   }
@@ -120,7 +122,7 @@ function gradedProjects(course: Course, roster: Roster, facts: Facts, decisions:
     if (!own || collections.length === 0) return []
 
     const worksheet = worksheetFor(collections, facts.worksheets)
-    const rows = worksheet ? rowsIn(worksheet, settings.timeZone) : []
+    const rows = worksheet ? rowsIn(worksheet, settings.timeZone, usesOverrides(collections)) : []
     const inMoodle = new Map(rows.map((row) => [roster.identify(row.person, false), row]))
 
     const points = own.points ?? defaultPoints(stage)

@@ -1,7 +1,8 @@
 /** Works out a student's deadline, and what it costs to miss it. */
 import type { Extension, ProjectSettings, Settings } from "../settings/settings.ts"
 import { addDays, daysBegun, moveAlong } from "../settings/times.ts"
-import { isProvedAfter, type Arrival } from "./arrival.ts"
+import { arrivalAt, isProvedAfter, type Arrival } from "./arrival.ts"
+import { scoreFor } from "./points.ts"
 
 export interface Deadline {
   /** Later work gets the late penalty. */
@@ -46,4 +47,16 @@ export interface Lateness {
 export function latenessOf(arrival: Arrival, { due }: Deadline, { late, timeZone }: Settings): Lateness {
   const days = due !== undefined && isProvedAfter(arrival, due) ? daysBegun(due, arrival.earliest, timeZone) : 0
   return { days, penaltyPercent: Math.min(late.maxPercent, days * late.percentPerDay) }
+}
+
+/** The score for a share of the points that was handed in to a platform at some time. */
+export function scoreAt(
+  { share, time }: { readonly share: number; readonly time: number },
+  points: number,
+  deadline: Deadline,
+  settings: Settings,
+): number {
+  const arrival = arrivalAt(time, "platform")
+  if (isProvedAfter(arrival, deadline.closes ?? Infinity)) return 0
+  return scoreFor(share, points, latenessOf(arrival, deadline, settings).penaltyPercent)
 }

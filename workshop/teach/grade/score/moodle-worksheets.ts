@@ -1,11 +1,13 @@
 /**
- * Takes times and extensions from Moodle's grading worksheets, since a download has none. A worksheet does not name its
- * time zone, so a submission's time counts only if what Moodle says about lateness agrees with the deadline.
+ * Takes times, extensions, overrides and grades from Moodle's grading worksheets, since a download has none. A
+ * worksheet does not name its time zone, so a submission's time counts only if what Moodle says about lateness agrees
+ * with the deadline.
  */
 import { memoize } from "../../../lib/memoize.ts"
 import { moodleTimeHeading, type ClassList } from "../../people/class-list.ts"
 import { hasMoodleId, type Person } from "../../people/person.ts"
 import type { Collection, Entry } from "../facts/facts.ts"
+import { isFormat1 } from "../facts/format-1.ts"
 import type { Settings } from "../settings/settings.ts"
 import { parseTime } from "../settings/times.ts"
 
@@ -18,8 +20,27 @@ export interface WorksheetRow {
   /** Whether the row has a time of submission, even one that we cannot read. */
   readonly hasSubmission: boolean
   readonly extendedUntil: number | undefined
+  /** The student's own deadline. Moodle shows it only if somebody has an override. */
+  readonly due: number | undefined
+  /** When Moodle stops taking the student's work, if that is later than for others. */
+  readonly laterCutOff: number | undefined
+  /** Whether there is an extension or an override whose date we cannot read. */
   readonly hasUnreadableExtension: boolean
+  /** These three are the cells as they are. */
+  readonly grade: string
+  readonly maximum: string
+  readonly gradeModified: string
+  /** Whether the gradebook keeps the grade from being changed. */
+  readonly isLocked: boolean
+  /** Whether the assignment is graded with words, and not with points. */
+  readonly hasScale: boolean
 }
+
+/**
+ * A project that has only collections of format 1 keeps the scores that it had without overrides.
+ * @param collections  those of one project
+ */
+export const usesOverrides = (collections: readonly Collection[]): boolean => !collections.every(isFormat1)
 
 export const moodleAuthorsIn = ({ entries }: Collection): readonly Person[] =>
   entries.flatMap(({ authors }) => authors).filter(hasMoodleId)
@@ -40,10 +61,12 @@ export function withMoodleTimes(
   rosters: readonly ClassList[],
   { projects, timeZone }: Settings,
 ): readonly Collection[] {
-  const rows = rosters.flatMap((roster) => rowsIn(roster, timeZone)).filter(saysWhen)
+  const allRows = memoize((withOverrides: boolean) =>
+    rosters.flatMap((roster) => rowsIn(roster, timeZone, withOverrides)).filter(saysWhen),
+  )
   const rowsOfProject = memoize((n: number) => {
     const own = collections.filter(({ project }) => project === n)
-    return rowsByEntry(own, rows)
+    return rowsByEntry(own, allRows(usesOverrides(own)))
   })
 
   return collections.map((collection) => {
@@ -82,8 +105,10 @@ function rowsByEntry(collections: readonly Collection[], rows: readonly Workshee
 function withTime(entry: Entry, row: WorksheetRow | undefined, due: number | undefined): Entry {
   if (!row || due === undefined) return entry
 
-  const { time, status } = row
-  if (time !== undefined && agrees(status, time - (row.extendedUntil ?? due))) return { ...entry, time }
+  // As in Moodle, an extension comes before an override.
+  const { time, status, extendedUntil } = row
+  const ownDue = extendedUntil ?? Math.max(due, row.due ?? due)
+  if (time !== undefined && agrees(status, time - ownDue)) return { ...entry, time }
 
   const seemsLate = isLate(status) || (time ?? due) > due
   return seemsLate ? { ...entry, doubt: entry.doubt ?? "late in Moodle" } : entry
@@ -106,39 +131,64 @@ function agrees(status: string, lateByMs: number): boolean {
   return lateByMs > 0 && statedMs - minuteMs < lateByMs && lateByMs < statedMs + precisionMs
 }
 
-export function rowsIn({ heading, rows }: ClassList, timeZone: string): readonly WorksheetRow[] {
-  return rows.map(({ person, cells }) => {
-    const modified = cells[heading.indexOf(moodleTimeHeading)] ?? ""
-    const status = cells[heading.indexOf("Status")] ?? ""
+export function rowsIn(
+  { heading, rows }: ClassList,
+  timeZone: string,
+  withOverrides: boolean,
+): readonly WorksheetRow[] {
+  // Moodle has changed the case of some headings between its versions.
+  const columnOf = memoize((title: string) => heading.findIndex((each) => each.toLowerCase() === title.toLowerCase()))
+  const cellsUnder = (title: string): readonly string[] => rows.map(({ cells }) => cells[columnOf(title)] ?? "")
+  const timeIn = memoize((text: string) => parseMoodleTime(text, timeZone))
+
+  const dueDates = withOverrides ? cellsUnder("Due date") : []
+  const usualDueDate = mostFrequent(dueDates)
+  const cutOffs = withOverrides ? cellsUnder("Cut-off date").map((text) => timeIn(text) ?? Infinity) : []
+  const firstCutOff = Math.min(...cutOffs)
+
+  return rows.map(({ person, cells }, i) => {
+    const cell = (title: string): string => cells[columnOf(title)] ?? ""
+    const modified = cell(moodleTimeHeading)
+    const status = cell("Status")
+
     const until = /Extension granted until: ([^-]*)/.exec(status)?.[1]?.trim() ?? ""
-    const extendedUntil = parseMoodleTime(until, timeZone)
+    const extendedUntil = timeIn(until)
+    const due = timeIn(dueDates[i] ?? "")
+    const hasUnreadableOverride = due === undefined && dueDates[i] !== usualDueDate
+    const cutOff = cutOffs[i] ?? Infinity
 
     return {
       person,
       status,
-      time: parseMoodleTime(modified, timeZone),
+      time: timeIn(modified),
       hasSubmission: modified !== "" && modified !== "-",
       extendedUntil,
-      hasUnreadableExtension: /extension/i.test(status) && extendedUntil === undefined,
+      due,
+      laterCutOff: firstCutOff < cutOff && cutOff < Infinity ? cutOff : undefined,
+      hasUnreadableExtension: extendedUntil === undefined && (/extension/i.test(status) || hasUnreadableOverride),
+      grade: cell("Grade"),
+      maximum: cell("Maximum grade"),
+      gradeModified: cell("Last modified (grade)"),
+      isLocked: cell("Grade can be changed") === "No",
+      hasScale: columnOf("Scale") >= 0,
     }
   })
 }
 
+function mostFrequent(texts: readonly string[]): string | undefined {
+  const countOf = memoize((text: string) => texts.filter((each) => each === text).length)
+  return texts.toSorted((a, b) => countOf(b) - countOf(a))[0]
+}
+
 const months = "January February March April May June July August September October November December".split(" ")
 
-const moodleTime =
-  /^\w+, (?<date>\d\d? [A-Za-z]+|[A-Za-z]+ \d\d?,) (?<year>\d{4}), +(?<hour>\d\d?):(?<minute>\d\d)\s?(?<half>[AP]M)?$/i
+const moodleTime = /^\w+, (?<date>\d\d? [A-Za-z]+|[A-Za-z]+ \d\d?,) (?<year>\d{4}), +(?<clock>.+)$/
 
 /** Parses `Sunday, 7 February 2027, 9:00 AM`, also with `February 7,` or a clock of 24 hours. */
 function parseMoodleTime(text: string, timeZone: string): number | undefined {
-  const { date, year = "", hour, minute = "", half } = moodleTime.exec(text)?.groups ?? {}
+  const { date, year = "", clock = "" } = moodleTime.exec(text)?.groups ?? {}
   if (date === undefined) return undefined
 
   const month = months.findIndex((name) => date.includes(name)) + 1
-  const day = Number(date.replace(/\D/g, ""))
-  const afternoonHours = half?.toUpperCase() === "PM" ? 12 : 0
-  const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + afternoonHours
-
-  const pad = (n: number): string => String(n).padStart(2, "0")
-  return parseTime(`${year}-${pad(month)}-${pad(day)} ${pad(hours)}:${minute}`, timeZone)
+  return parseTime(`${year}-${month}-${date.replace(/\D/g, "")} ${clock}`, timeZone)
 }

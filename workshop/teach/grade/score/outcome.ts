@@ -17,7 +17,7 @@ export type Outcome =
   | {
       readonly kind: "pending"
       readonly score?: undefined
-      readonly waitsFor: "download" | "run" | "decision" | "extension" | "confirmation"
+      readonly waitsFor: "download" | "export" | "run" | "decision" | "extension" | "confirmation"
     }
 
 /** An outcome, and the points that it is out of. */

@@ -8,7 +8,7 @@ import { formatAuthors } from "../collect/source.ts"
 import { isFailedFetch, type Collection } from "../facts/facts.ts"
 import { isFormat1 } from "../facts/format-1.ts"
 import { requiredAndOptionalIn } from "../run/test-records.ts"
-import type { Deadline } from "./lateness.ts"
+import { scoreAt, type Deadline } from "./lateness.ts"
 import type { Outcome } from "./outcome.ts"
 import { scoreFor } from "./points.ts"
 import {
@@ -64,6 +64,8 @@ export function scoreProject(context: ScoringContext, unclaimed: "names them" | 
     const mayOwnUnclaimed = unclaimed === "names them" || (unclaimed === "anybody's" && isAbsent)
     if (open.length > 0 || mayOwnUnclaimed) return { kind: "pending", waitsFor: "decision" }
 
+    if (lacksBetterFromGradescope(context, best, deadline)) return { kind: "pending", waitsFor: "export" }
+
     const isLastUnbegun = project.unbegun.some((collection) => collection === project.collections.at(-1))
     if (isAbsent && isLastUnbegun) return { kind: "pending", waitsFor: "confirmation" }
 
@@ -90,6 +92,23 @@ function authorsWithUnknownExtension({ project, decisions, student, sightings }:
 
   const authors = new Set([student, ...sightings.flatMap(({ students }) => students)])
   return [...authors].filter((author) => project.worksheetRowOf(author)?.hasUnreadableExtension && !isAnswered(author))
+}
+
+/** Whether Gradescope has shown the student a better submission than any that we have. */
+function lacksBetterFromGradescope(
+  context: ScoringContext,
+  best: GradedSubmission | undefined,
+  deadline: Deadline,
+): boolean {
+  const { course, project, sightings } = context
+  const valid = sightings.filter(({ collection }) => project.collections.includes(collection))
+
+  return valid
+    .flatMap(({ entry }) => entry.earlier ?? [])
+    .filter(
+      ({ submission, time }) => !sightings.some(({ entry }) => entry.submission === submission || entry.time === time),
+    )
+    .some((earlier) => scoreAt(earlier, project.points, deadline, course.settings) > (best?.verdict.score ?? 0))
 }
 
 /**

@@ -99,9 +99,13 @@ export function judgeSubmissions(context: ScoringContext): readonly Submission[]
 }
 
 export function deadlineFor({ course, decisions, project }: ScoringContext, authors: readonly Student[]): Deadline {
-  const inMoodle = authors.flatMap((student) => project.worksheetRowOf(student)?.extendedUntil ?? [])
-  const extensions = [...decisions.extensionsOf(authors, project.stage.n), ...inMoodle.map((until) => ({ until }))]
-  return deadlineWith(project.settings, extensions, course.settings.timeZone)
+  const inMoodle = authors.flatMap((student) => project.worksheetRowOf(student) ?? [])
+  const ownDates = inMoodle.flatMap(({ extendedUntil, due }) => extendedUntil ?? due ?? [])
+  const extensions = [...decisions.extensionsOf(authors, project.stage.n), ...ownDates.map((until) => ({ until }))]
+
+  const deadline = deadlineWith(project.settings, extensions, course.settings.timeZone)
+  const cutOffs = inMoodle.flatMap(({ laterCutOff }) => laterCutOff ?? [])
+  return deadline.closes === undefined ? deadline : { ...deadline, closes: Math.max(deadline.closes, ...cutOffs) }
 }
 
 function judgeSubmission(

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { stages, type Stage } from "../../../course/stages.ts"
 import { messageOf } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
-import { readText } from "../../csv.ts"
+import { readText } from "../../text-files.ts"
 import { courseFiles } from "./layout.ts"
 import { instructorsFilesIn } from "./private-files.ts"
 

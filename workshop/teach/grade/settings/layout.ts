@@ -18,6 +18,7 @@ export const courseFiles = {
   memberships: "submissions/memberships",
   results: "results",
   versions: "results/versions",
+  exported: "results/exported",
 
   // What is computed from all of these.
   out: "out",

@@ -19,7 +19,7 @@ function number(min: number, max: number, { isWhole = false } = {}) {
 
 const percent = number(0, 100)
 const projectNumber = number(1, stages.length, { isWhole: true })
-const yesOrNo = z.enum(["true", "false"], "expected true or false").transform((value) => value === "true")
+const yesOrNo = z.stringbool({ truthy: ["true", "yes"], falsy: ["false", "no"], error: "expected true or false" })
 
 /** A key that has only comments below it has the empty text as its value. That is the same as leaving it out. */
 const emptyAs = (fallback: unknown) => (value: unknown) => (value === "" || value === undefined ? fallback : value)
@@ -55,11 +55,14 @@ const timeZone = z
   .refine(isTimeZone, "expected a time zone such as Europe/Berlin or America/New_York")
 
 function timeIn(zone: string) {
-  const error = `expected a time such as 2027-02-05 23:59, which the clocks in ${zone} show exactly once`
+  const error = "expected a date and a time, with the year first, such as 2027-02-05 23:59 or 2027-02-05 11:59 PM"
+
+  // The clocks of UTC never change, so this tells a time that is written wrongly from one that the zone lacks.
   return z
     .string(error)
+    .refine((time) => parseTime(time, "UTC") !== undefined, error)
     .transform((time) => parseTime(time, zone))
-    .pipe(z.number(error))
+    .pipe(z.number(`the clocks in ${zone} skip this time or show it twice, so choose another`))
 }
 
 const exactlyOne = (...values: readonly unknown[]): boolean =>
@@ -144,6 +147,10 @@ function schemaFor(zone: string) {
       memoryMiB: number(256, 1_000_000, { isWhole: true }).default(2_048),
     }),
     requireBubblewrap: yesOrNo.default(true),
+    platform: optionalFields({
+      scale: z.enum(["convert", "keep"], "expected convert or keep").optional(),
+      bonus: z.enum(["cap", "keep"], "expected cap or keep").optional(),
+    }),
     extensions: listOf(extension),
     scores: listOf(score),
     void: listOf(fields({ ...target, reason: text }).refine(hasOneTarget, targetError)),
@@ -182,7 +189,9 @@ export function requireProjects({ projects, errorAt }: Settings, wanted: readonl
  * @param file  the file's path, for errors
  * @throws UsageError that names the line of the first mistake
  */
-export function parseSettings(file: string, yaml: string): Settings {
+export function parseSettings(file: string, typed: string): Settings {
+  // A line that was copied from a web page can have no-break spaces, which YAML does not take for spaces.
+  const yaml = typed.replaceAll("\u00a0", " ")
   const lineCounter = new LineCounter()
   const document = parseDocument(yaml, { schema: "failsafe", lineCounter, prettyErrors: false })
   const errorAtOffset = (offset: number, problem: string) =>

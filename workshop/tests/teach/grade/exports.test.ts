@@ -2,12 +2,12 @@
 import { expect, test } from "vitest"
 import { parseCsv } from "../../../teach/csv.ts"
 import { readIdentity, toClassroom50 } from "../../../teach/grade/autograder/classroom50.ts"
-import { formatForCanvas, formatForMoodle } from "../../../teach/grade/out/grades-csv.ts"
+import { formatForPlatforms } from "../../../teach/grade/out/platforms/platform-files.ts"
 import { collection, commentOn, entry, gradebookOf, gradeTests, person } from "../../helpers/course.ts"
 
 const linesOf = (csv = ""): readonly string[] => csv.trim().split("\r\n")
 
-test("canvas.csv has Canvas's own columns and ours, and leaves out a student who is pending", () => {
+test("canvas.csv has Canvas's own columns and ours, and leaves out a student who is pending or absent", () => {
   const roster = `Student,ID,SIS User ID,SIS Login ID,Section,Essay (76),Project 4 (77),Current Score
     Points Possible,,,,,5,10,(read only)
 "Quill, Ada",1001,s1,ada@x,A,4,,80
@@ -20,7 +20,7 @@ test("canvas.csv has Canvas's own columns and ours, and leaves out a student who
   ]
   const papers = [{ author: person("Ben Marsh", "1002"), points: 12 }]
   const markings = [{ id: "A", name: "quiz", time: 1, maxPoints: 20, papers }]
-  const files = formatForCanvas(gradebookOf({ roster, collections, markings }))
+  const files = formatForPlatforms(gradebookOf({ roster, collections, markings }))
 
   expect(linesOf(files.get("canvas-quiz.csv")).slice(1)).toEqual([
     "Points Possible,,,,,20",
@@ -30,9 +30,8 @@ test("canvas.csv has Canvas's own columns and ours, and leaves out a student who
     "Student,ID,SIS User ID,SIS Login ID,Section,Project 4 (77),Project 5",
     "Points Possible,,,,,10,10",
     '"Quill, Ada",1001,s1,ada@x,A,7,9',
-    '"Varga, Cleo",1003,s3,cleo@x,B,0,0',
   ])
-  expect(formatForCanvas(gradebookOf({})).size).toBe(0)
+  expect(formatForPlatforms(gradebookOf({})).size).toBe(0)
 })
 
 test("each Moodle assignment gets a worksheet with its own identifiers, and the sum of its projects", () => {
@@ -43,7 +42,7 @@ test("each Moodle assignment gets a worksheet with its own identifiers, and the 
     collection("2026-10-08", [from("ada", 21, "7"), from("ben", 22, "not run")]),
   ]
 
-  const files = [...formatForMoodle(gradebookOf({ collections }))]
+  const files = [...formatForPlatforms(gradebookOf({ collections }))]
   const withoutFeedback = (text: string) => parseCsv("", text).map((cells) => cells.slice(0, -1).join())
   const heading = "Identifier,Full name,Grade,Last modified (grade)"
 
@@ -62,7 +61,7 @@ test("a worksheet has the summary and the comment for its own projects, as HTML 
   ]
   const comments = [commentOn(3, "ada", "Last week's"), commentOn(4, "ada", 'Nice `helper`, and "tidy".\n\nCome by.')]
 
-  const worksheet = formatForMoodle(gradebookOf({ collections, comments })).get("moodle-4.csv") ?? ""
+  const worksheet = formatForPlatforms(gradebookOf({ collections, comments })).get("moodle-4.csv") ?? ""
   const [heading, feedback] = parseCsv("", worksheet).map((cells) => cells.at(-1))
 
   expect(heading).toBe("Feedback comments")

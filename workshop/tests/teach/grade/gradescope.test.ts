@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
 import { findInAutograder, findInExport } from "../../../teach/grade/collect/gradescope.ts"
-import { gradeTests, resultWith } from "../../helpers/course.ts"
+import { collection, entry, gradeTests, resultWith, totalsOf } from "../../helpers/course.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 
 const time = "2027-02-05T12:00:00Z"
@@ -37,4 +37,26 @@ test("an export may have a document for each submission", () => {
   const { work } = findInExport(makeFolder({ "submission_metadata.yml": `---\n${about(1)}...\n${about(2)}...\n` }))
 
   expect(work.map(({ authors }) => authors[0]?.student)).toEqual(["Student 1", "Student 2"])
+})
+
+test("an export names the earlier submissions that have counted, by our notes or else by its history", () => {
+  const earlierIn = (about: string) =>
+    findInExport(makeFolder({ "submission_metadata.yml": `submission_1:\n  :score: 10.0\n${about}` })).work[0]?.earlier
+  const history = "  :history: [{ ':created_at': 2027-02-05 12:00:00 Z, ':score': 10.0 }]\n"
+  const note = "{ project: 4, submission: a, time: 1, share: 1 }"
+
+  expect(earlierIn(`${history}  :results: { tests: [{ score: 10, extra_data: ${note} }] }`)).toEqual([
+    { project: 4, submission: "a", time: 1, share: 1 },
+  ])
+  expect(earlierIn(`${history}  :results: { tests: [{ score: 5 }] }`)).toEqual([{ time: Date.parse(time), share: 1 }])
+})
+
+test("a score is pending until the better submission that an export names has been collected", () => {
+  const totalWith = (share: number, ...more: readonly string[]) => {
+    const active = entry("ada", "5", { time: 2, earlier: [{ submission: "9", time: 1, share }] })
+    const collections = [collection(time, [active, ...more.map((id) => entry("ada", id))])]
+    return totalsOf({ roster: "ada", collections })[0]
+  }
+
+  expect([totalWith(0.9), totalWith(0.9, "9"), totalWith(0.5)]).toEqual(["pending", 9, 5])
 })

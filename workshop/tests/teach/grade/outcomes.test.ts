@@ -3,7 +3,8 @@ import { expect, test } from "vitest"
 import { parseCsv } from "../../../teach/csv.ts"
 import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
-import { formatForCanvas, formatForMoodle, formatGrades } from "../../../teach/grade/out/grades-csv.ts"
+import { formatGrades } from "../../../teach/grade/out/grades-csv.ts"
+import { formatForPlatforms } from "../../../teach/grade/out/platforms/platform-files.ts"
 import { collection, entry, gradebookOf, gradeTests, person, resultWith, totalsOf } from "../../helpers/course.ts"
 
 const due = "projects: { 4: { due: 2027-02-05 23:59 }, 5: {} }\n"
@@ -51,7 +52,7 @@ test("a state without a number changes nothing in Canvas, and holds back no othe
   const collections = [collection("2027-02-07", []), collection("2027-02-08", entries, { project: 5 })]
 
   const gradebook = gradebookOf({ roster, settings, collections })
-  const files = formatForCanvas(gradebook)
+  const files = formatForPlatforms(gradebook)
 
   expect(formatGrades(gradebook)).toMatch(/ada,1,,excused,8,8,10\s+ben,2,,not due,8,not due,20\s+cy,3,,excused,8,8,10/)
   expect(files.get("canvas.csv")).toMatch(/,10,10\s+ada,1,A,EX,8\s+$/)
@@ -109,14 +110,10 @@ Participant 3,Cy,"No submission - ${extension}",-
 Participant 4,Dev,No submission,-
 Participant 5,Eve,Submitted for grading,"Friday, 5 February 2027, 9:00 AM"`
   const collections = [collection("2027-02-09", [entry(person("Ada", "Participant 1"), "10")])]
-  const files = formatForMoodle(gradebookOf({ roster, collections, settings: `${due}aliases: { Ada: [Ada, Ben] }` }))
+  const files = formatForPlatforms(gradebookOf({ roster, collections, settings: `${due}aliases: { Ada: [Ada, Ben] }` }))
 
   const [, ...rows] = parseCsv("moodle-4.csv", files.get("moodle-4.csv") ?? "")
-  expect(rows.map((cells) => cells.slice(0, 4).join())).toEqual([
-    "Participant 1,Ada,10,",
-    "Participant 2,Ben,10,",
-    "Participant 4,Dev,0,",
-  ])
+  expect(rows.map((cells) => cells.slice(0, 4).join())).toEqual(["Participant 1,Ada,10,", "Participant 2,Ben,10,"])
 })
 
 test("an old worksheet does not make a later version punctual", () => {

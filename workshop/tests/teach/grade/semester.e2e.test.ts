@@ -46,7 +46,9 @@ describe.skipIf(process.platform === "win32")("a course", () => {
       return runToEnd(spawn(process.execPath, [script, ...words], { env: childEnvironment() }))
     })
 
-    expect((await Promise.all(runs)).map(({ err }) => err)).toEqual(["", ""])
+    // A run that takes long reports its progress there, which is no error.
+    const errors = (await Promise.all(runs)).map(({ err }) => err.replace(/^… .*\n/gm, ""))
+    expect(errors).toEqual(["", ""])
     expect(course.scores()).toEqual(["ada 0 0"])
   })
 
