@@ -1,18 +1,18 @@
 /** Made-up courses and facts, for testing how scores are computed without running a suite. */
 import { join } from "node:path"
 import { parseStage } from "../../course/stages.ts"
-import {
-  currentFormat,
-  type Collection,
-  type Entry,
-  type ExamMarking,
-  type ExportedGrade,
-  type Membership,
-  type Result,
+import type {
+  Collection,
+  Entry,
+  ExamMarking,
+  ExportedGrade,
+  Membership,
+  Result,
 } from "../../teach/grade/facts/facts.ts"
 import { computeGradebook, type Gradebook } from "../../teach/grade/score/gradebook.ts"
 import { cellOf } from "../../teach/grade/score/outcome.ts"
 import type { CommentFile } from "../../teach/grade/settings/comments.ts"
+import { currentFormat } from "../../teach/grade/settings/layout.ts"
 import { nothingPrivate } from "../../teach/grade/settings/private.ts"
 import { parseSettings } from "../../teach/grade/settings/settings.ts"
 import { readClassList } from "../../teach/people/class-list.ts"

@@ -7,9 +7,6 @@ import type { ClassList } from "../../people/class-list.ts"
 import { person } from "../../people/person.ts"
 import { testRecord } from "./test-record.ts"
 
-/** The format that we write. A course folder states it, and so does each collection, since folders can be merged. */
-export const currentFormat = 2
-
 /** A submission's files, keyed by paths that start with `projects/`. */
 export type ProjectFiles = ReadonlyMap<string, Buffer>
 

@@ -5,8 +5,7 @@ import { writeAtomically } from "#host/files"
 import { formatJson } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { requireKnownFormat } from "../../format.ts"
-import { currentFormat } from "../facts/facts.ts"
-import { courseFiles } from "./layout.ts"
+import { courseFiles, currentFormat } from "./layout.ts"
 
 /**
  * A folder of format 1 does not state it.

@@ -23,3 +23,6 @@ export const courseFiles = {
   // What is computed from all of these.
   out: "out",
 }
+
+/** The format that we write. A course folder states it, and so does each collection, since folders can be merged. */
+export const currentFormat = 2
