@@ -6,7 +6,6 @@ import * as z from "zod"
 import type { Entry } from "../../../../../../projects/03-planning/contract.ts"
 import type { Folder } from "../../../../../../projects/10-the-system/contract.ts"
 import type { Saved, Storage, StorageOptions } from "../../../../../../projects/11-the-rest-of-raft/contract.ts"
-import { firstSaved } from "../../../../../../projects/11-the-rest-of-raft/given/node.ts"
 
 interface Change extends Pick<Saved, "currentTerm" | "votedFor"> {
   /** How many of the log's entries stay. */
@@ -16,6 +15,13 @@ interface Change extends Pick<Saved, "currentTerm" | "votedFor"> {
 
 const checksumLength = 8
 const chunkLength = 2 ** 21
+
+const firstSaved = (voters: StorageOptions["voters"]): Saved => ({
+  currentTerm: 0,
+  votedFor: null,
+  log: { base: { index: 0, term: 0 }, entries: [] },
+  snapshot: { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration: { voters, oldVoters: [] }, data: "" },
+})
 
 const checksumOf = (body: Uint8Array): string => createHash("sha1").update(body).digest("hex").slice(0, checksumLength)
 
