@@ -33,7 +33,7 @@ export async function exhaust(options: ExhaustOptions): Promise<boolean> {
     if (!result.found) {
       const reach = options.rounds ? "that whole rounds reach " : ""
       const text = result.complete
-        ? `No violation with ${describeBounds(options)}. These are all the states ${reach}within the bounds: ${explored}.`
+        ? `No violation with ${describeBounds(options)}.\nThese are all the states ${reach}within the bounds:\n${explored}.`
         : `No violation so far with ${describeBounds(options)}. There are more states than these ${explored}.`
       const passes = printNoViolation(text, { never: result.never }, chosen, "The bounds may be too small for that.")
       if (chosen.advice !== undefined) printWarning(chosen.advice)

@@ -121,7 +121,7 @@ function simulateUntilFailure(options: SimulateOptions, chosen: ChosenRaft, tool
     const edgeCaseOptions = { ...options, faults: "nemesis", seed: time.edgeCaseSeed } as const
     const { found, hunts } = tryRound(edgeCaseOptions, chosen, tools, time.forEdgeCases(edgeCases))
     if (found) return false
-    text += ` Nor was there one in ${count(hunts, "edge-case cluster")}.`
+    text += `\nNor was there one in ${count(hunts, "edge-case cluster")}.`
   }
 
   const { last, never, slow } = tried
