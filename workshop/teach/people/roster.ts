@@ -77,17 +77,38 @@ export class Roster {
   }
 
   /**
+   * Finds a student of an earlier roster in this one. A correction can move an address or an id to another student, so
+   * where the name, the id and the address no longer agree, two of them must.
+   */
+  findAgain(earlier: Person): Student | undefined {
+    const byName = this.#byName.get(withFirstNameFirst(earlier.student))
+    const votes = [...byName, ...this.#withLastingId(earlier), ...this.#byEmail.get(earlier.email)]
+    if (new Set(votes).size <= 1) return this.identify(earlier, false)
+
+    const [student, ...others] = new Set(votes.filter((each, i) => votes.indexOf(each) < i))
+    return others.length === 0 ? student : undefined
+  }
+
+  #withLastingId(person: Person): readonly Student[] {
+    return hasMoodleId(person) ? [] : this.#byId.get(person.id)
+  }
+
+  /**
    * Finds the student who is the author of a submission or an exam paper, if there is evidence for exactly one.
    * @param hasNamesake  whether the same source has another author of this name. The name is then not enough
    */
   match(author: Person, hasNamesake: boolean): Match | undefined {
     if (author.id === null && author.email === null) return this.#matchText(author.student)
 
-    // On Gradescope, students type their own ids, so the email address is better evidence.
+    // On Gradescope, students type their own ids, so an address is doubted only if the name speaks against it too.
     const byEmail = this.#byEmail.get(author.email)
-    if (byEmail.length > 0) return onlyOne(byEmail, "email address")
-
     const byName = this.#byName.get(withFirstNameFirst(author.student))
+    if (byEmail.length > 0) {
+      const byNameAndId = this.#withLastingId(author).filter((student) => byName.includes(student))
+      const isDoubted = byNameAndId.length > 0 && !byEmail.some((student) => byName.includes(student))
+      return isDoubted ? undefined : onlyOne(byEmail, "email address")
+    }
+
     const byId = this.#byId
       .get(author.id)
       .filter((student) => !emailsDiffer(author, student) || byName.includes(student))

@@ -50,7 +50,7 @@ export function aboutUnclaimed({ unclaimed, rows }: Gradebook): readonly OpenQue
       cases: groups.map(({ alias }) => formatAlias(alias, "[STUDENT, STUDENT]")),
     },
     {
-      text: 'This work was given to somebody who is no longer in roster.csv. If they have left, copy its line to "ignored" in course.yaml. If only their id or address has changed, write the same name under "aliases", followed by a colon and the student.',
+      text: 'This work was given to somebody who can no longer be found in roster.csv. If they have left, copy its line to "ignored" in course.yaml. If only their id or address has changed, write the same name under "aliases", followed by a colon and the student.',
       cases: left.map(({ alias }) => `- ${JSON.stringify(alias)}`),
     },
   ]

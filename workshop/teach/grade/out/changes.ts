@@ -8,6 +8,7 @@ import { writeAtomically } from "#host/files"
 import { formatCsv, formatSpreadsheet, parseCsv } from "../../csv.ts"
 import { readText } from "../../text-files.ts"
 import { formatPerson, type Person } from "../../people/person.ts"
+import type { Roster } from "../../people/roster.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import type { ProjectScore } from "../score/project-score.ts"
 import { formatTime } from "../settings/times.ts"
@@ -46,14 +47,15 @@ const placeOf = (key: string, column: string): string => JSON.stringify([key, co
 const byPlace = (cells: readonly Cell[]): ReadonlyMap<string, Cell> =>
   new Map(cells.map((cell) => [placeOf(cell.key, cell.column), cell]))
 
-function cellsIn(grades: string): readonly Cell[] {
+function cellsIn(grades: string, roster: Roster): readonly Cell[] {
   const [heading = [], ...rows] = parseCsv("grades.csv", grades)
   const isScore = (column: string): boolean =>
     ![...identityColumns, "total"].includes(column) && !/(^| )of$/.test(column)
 
   return rows.flatMap((row) => {
     const [name = "", id, email] = row
-    const person = { student: name, id: id || null, email: email || null }
+    const earlier = { student: name, id: id || null, email: email || null }
+    const person = roster.findAgain(earlier) ?? earlier
 
     const cells = heading.map((column, i) => ({
       key: keyOf(person),
@@ -66,7 +68,7 @@ function cellsIn(grades: string): readonly Cell[] {
 }
 
 /** The last known scores. If somebody has edited `grades.csv`, their numbers are used, and so show up as changes. */
-function lastKnownScores(out: string): readonly Cell[] {
+function lastKnownScores(out: string, roster: Roster): readonly Cell[] {
   const read = (name: string): string => (existsSync(join(out, name)) ? readText(join(out, name)) : "")
 
   try {
@@ -77,7 +79,7 @@ function lastKnownScores(out: string): readonly Cell[] {
       column,
       score,
     }))
-    return [...cellsIn(read("grades.csv")), ...beforePending]
+    return [...cellsIn(read("grades.csv"), roster), ...beforePending]
   } catch {
     return [] // a spreadsheet has saved the file in another format, and it is about to be replaced anyway
   }
@@ -93,8 +95,8 @@ function scoresIn({ rows }: Gradebook): ReadonlyMap<string, ProjectScore> {
 
 /** Compares a gradebook with the scores in `out`, and appends the changes to `changes.csv` there. */
 export function recordChanges(out: string, gradebook: Gradebook): readonly ScoreChange[] {
-  const known = byPlace(lastKnownScores(out))
-  const now = byPlace(cellsIn(formatGrades(gradebook)))
+  const known = byPlace(lastKnownScores(out, gradebook.roster))
+  const now = byPlace(cellsIn(formatGrades(gradebook), gradebook.roster))
   const scores = scoresIn(gradebook)
 
   const changes: ScoreChange[] = []

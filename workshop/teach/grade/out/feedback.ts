@@ -67,7 +67,11 @@ function visibleTests({ showPrivate }: Settings, { project, best }: ProjectScore
  * remarks about the submitted files.
  */
 export function formatOverview({ settings }: Gradebook, row: Row): string {
-  const title = `# ${escaped(row.student.student)}: ${formatOutcome(row.total.outcome, row.total.points)}`
+  const { outcome, points } = row.total
+
+  // That one project is not due says nothing about the others.
+  const total = outcome.kind === "not due" ? "" : `: ${formatOutcome(outcome, points)}`
+  const title = `# ${escaped(row.student.student)}${total}`
   return `${title}\n\n${formatOverviewOf(settings, row.projects)}`
 }
 

@@ -5,7 +5,7 @@
 import { count, formatSome } from "../../../lib/text/style.ts"
 import { formatPerson } from "../../people/person.ts"
 import type { Student } from "../../people/roster.ts"
-import { noticesAboutPlatforms, questionsAboutPlatforms } from "./platforms/platform-files.ts"
+import { hasPlatform, noticesAboutPlatforms, questionsAboutPlatforms } from "./platforms/platform-files.ts"
 import type { RunProblem } from "../run/run-missing.ts"
 import type { Gradebook } from "../score/gradebook.ts"
 import type { ProjectScore } from "../score/project-score.ts"
@@ -62,7 +62,7 @@ function aboutUnbegun({ projects }: Gradebook): OpenQuestion {
   const latest = projects.flatMap(({ collections, unbegun }) => unbegun.filter((each) => each === collections.at(-1)))
 
   return {
-    text: 'Nobody has begun the project in these collections, so the download or the project\'s number may be wrong. Collect the right one, or copy the line to "void" in course.yaml. If it is right after all, list its id under "confirmed".',
+    text: 'Most students have not begun the project in these collections, so the download or the project\'s number may be wrong. Collect the right one, or copy the line to "void" in course.yaml. If it is right after all, list its id under "confirmed".',
     cases: latest.flatMap(({ id, project, source }) => [
       `# Project ${project}, from ${source}.`,
       `- { collection: ${id}, reason: Wrong download }`,
@@ -153,7 +153,7 @@ function aboutUntimed(gradebook: Gradebook): readonly OpenQuestion[] {
     const names = formatSome(own.map(({ student }) => formatPerson(student)))
 
     return {
-      text: `Project ${project} was collected from ${source} at ${format(time)}, after its deadline, and nothing says when this work came. If all of it was on time, collect it again with --on-time. Otherwise, copy the first line to "times" in course.yaml, with the time at which it was handed in. A line for one submission overrides that.`,
+      text: `Project ${project} was collected from ${source} at ${format(time)}, after its deadline, and nothing says when this work came. Check that it is this project's download. If all of it was on time, collect it again with --on-time. Otherwise, copy the first line to "times" in course.yaml, with the time at which it was handed in. A line for one submission overrides that.`,
       cases: [
         `- { collection: ${id}, time: YYYY-MM-DD HH:MM }`,
         ...(own.length <= maxListedUntimed ? lines : [`# It has the work of ${names}. --history shows their ids.`]),
@@ -263,12 +263,25 @@ function countByProject(submissions: readonly StudentsSubmission[]): readonly st
 /** What the instructor should know, although nothing waits for a decision. */
 export function notices(gradebook: Gradebook): readonly OpenQuestion[] {
   const all = [
+    aboutMissing(gradebook),
     aboutNotDue(gradebook),
     ...noticesAboutAuthors(gradebook),
     aboutInconsistent(gradebook),
     ...noticesAboutPlatforms(gradebook),
   ]
   return all.filter(({ cases }) => cases.length > 0)
+}
+
+/** Names them for the latest collection only. With a platform's roster, the notices about its files name them. */
+function aboutMissing(gradebook: Gradebook): OpenQuestion {
+  const latest = gradebook.collections.at(-1)?.project
+  const isMissing = ({ project, outcome }: ProjectScore) => project.stage.n === latest && outcome.kind === "missing"
+  const missing = hasPlatform(gradebook) ? [] : allScores(gradebook).filter(({ score }) => isMissing(score))
+
+  return {
+    text: `These students have 0 for project ${latest ?? ""}, because no work of theirs counts. If you have left some out, collect it.`,
+    cases: missing.length > 0 ? [missing.map(({ student }) => formatPerson(student)).join(", ")] : [],
+  }
 }
 
 function aboutNotDue(gradebook: Gradebook): OpenQuestion {

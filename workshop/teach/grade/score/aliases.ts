@@ -106,6 +106,6 @@ export class Aliases {
 
   /** A roster that was made from the names of folders is often replaced by a proper one. */
   #find(member: Person): Student | undefined {
-    return this.#roster.identify(member, false) ?? assumedStudent(member, this.#roster)
+    return this.#roster.findAgain(member) ?? assumedStudent(member, this.#roster)
   }
 }

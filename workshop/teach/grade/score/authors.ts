@@ -87,7 +87,7 @@ export class Authors {
 
     // An owner of whom we knew only the name can be told from a namesake by nothing.
     const owners = this.#firstGiven.get(foldCase(upload.name))?.filter(isNamedByPlatform) ?? []
-    const present = owners.flatMap((owner) => this.#roster.identify(owner, false) ?? [])
+    const present = owners.flatMap((owner) => this.#roster.findAgain(owner) ?? [])
     const hasLeft = owners.length > 0 && present.length === 0
 
     // The roster comes before `ignored`, so that a student who returns to the course gets their scores back.

@@ -41,7 +41,7 @@ export function timingOf(
 
   if (dates.every((date) => isProvedBy(arrival, date) || isProvedAfter(arrival, date))) return { basis: "arrival" }
   if (sightings.some(({ collection }) => collection.isDeclaredOnTime)) return { basis: "--on-time" }
-  if (sightings.some((each) => isOnTimeInCanvas(each, due, collections))) return { basis: "Canvas" }
+  if (sightings.some((each) => isOnTimeInCanvas(each, due, studentsSightings, collections))) return { basis: "Canvas" }
 
   const isAssumed =
     isFormat1(first.collection) &&
@@ -50,15 +50,22 @@ export function timingOf(
 }
 
 /**
- * Canvas's word is about the deadline of whichever assignment was downloaded. If the same students were collected from
- * it after our deadline, punctual work was there too, so what is new and not marked may be from the next assignment.
+ * Canvas's word is about the deadline of whichever assignment was downloaded. If the same students were collected
+ * after our deadline, punctual work was there too, so what is new and not marked may be from the next assignment.
  */
-function isOnTimeInCanvas({ collection, entry }: Sighting, due: number, collections: readonly Collection[]): boolean {
+function isOnTimeInCanvas(
+  { collection, entry }: Sighting,
+  due: number,
+  studentsSightings: readonly Sighting[],
+  collections: readonly Collection[],
+): boolean {
   if (!entry.isNotMarkedLate) return false
 
   const earlier = collections.filter(({ time }) => due < time && time < collection.time)
+  if (studentsSightings.some((each) => earlier.includes(each.collection))) return false
+
   const earlierIds = new Set(earlier.flatMap(idsIn))
-  return earlierIds.size === 0 || !idsIn(collection).some((id) => earlierIds.has(id))
+  return !idsIn(collection).some((id) => earlierIds.has(id))
 }
 
 const idsIn = ({ entries }: Collection): readonly string[] =>

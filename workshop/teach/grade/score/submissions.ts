@@ -22,7 +22,7 @@ export interface GradedProject {
   readonly settings: ProjectSettings
   /** Its collections that are not void, oldest first. */
   readonly collections: readonly Collection[]
-  /** Those of them in which nobody has begun the project. They may be of another week, and so show nothing. */
+  /** Those of them in which few have begun the project. They may be of another week, and so give nobody 0. */
   readonly unbegun: readonly Collection[]
   /** What the worksheet of its assignment in Moodle says about a student, if we have that worksheet. */
   readonly worksheetRowOf: (student: Student) => WorksheetRow | undefined

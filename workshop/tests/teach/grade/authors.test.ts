@@ -108,6 +108,25 @@ describe("work stays with the student to whom it was first given", () => {
     return { roster, settings, memberships, collections }
   }
 
+  test.each([
+    ["addresses", "name,id,email\nAda,1,ben@x\nBen,2,ada@x"],
+    ["ids", "name,id,email\nAda,2,ada@x\nBen,1,ben@x"],
+  ])("if two students' %s are swapped", (_, roster) => {
+    for (const author of ["Ada", "ada@x", person("Ada", "1")]) expect(totalsOf(after(roster, author))).toEqual([10, 5])
+  })
+
+  test.each([
+    ["namesakes' addresses are swapped", "name,id,email\nAda,1,ben@x\nAda,2,ada@x", "Ada"],
+    ["only the name and the address are left, and disagree", "name,email\nAda,ben@x\nBen,ada@x", "Ada"],
+    [
+      "the upload's address is now another student's",
+      "name,id,email\nAda,1,ben@x\nBen,2,ada@x",
+      person("Ada", "1", "ada@x"),
+    ],
+  ])("and is a question if %s", (_, roster, author) => {
+    expect(totalsOf(after(roster, author))).not.toContain(10)
+  })
+
   const namesake = "name,id,email\nAda,77,other@x\nBen,2,ben@x"
 
   test.each([

@@ -166,6 +166,14 @@ describe("with downloads that have no times", () => {
     expect(totalsOf({ settings: due, roster: "name,id\nada,1\nben,2", collections })).toEqual(["pending", 8])
   })
 
+  test("nor does it count for a student whose work was collected from elsewhere after the deadline", () => {
+    const collections = [
+      collection("2026-11-02", [entry("ada", "5")], { isDeclaredOnTime: true }),
+      collection("2026-11-09", [entry(person("", "1"), "10", { isNotMarkedLate: true })]),
+    ]
+    expect(totalsOf({ settings: due, roster: "name,id\nada,1", collections })).toEqual(["pending"])
+  })
+
   test("if the late download was collected first, a time for the other one makes its work punctual", () => {
     const late = collection("2026-11-09", [entry("ada", "10"), entry("ben", "8")])
     const punctual = collection("2026-11-10", [entry("ben", "8")])

@@ -4,6 +4,7 @@ import { parseCsv } from "../../../teach/csv.ts"
 import { toGradescope } from "../../../teach/grade/autograder/gradescope-results.ts"
 import { formatFeedback } from "../../../teach/grade/out/feedback.ts"
 import { formatGrades } from "../../../teach/grade/out/grades-csv.ts"
+import { notices } from "../../../teach/grade/out/open-questions.ts"
 import { formatForPlatforms } from "../../../teach/grade/out/platforms/platform-files.ts"
 import { collection, entry, gradebookOf, gradeTests, person, resultWith, totalsOf } from "../../helpers/course.ts"
 
@@ -75,6 +76,21 @@ test("a collection in which nobody has begun is a question, until it is confirme
   expect(totalsOf({ results, collections: [wrong] })).toEqual(["pending", "pending"])
   expect(totalsOf({ results, collections: [wrong], settings: "confirmed: [2027-02-07]" })).toEqual([0, 0])
   expect(totalsOf({ results, collections: [wrong, right] })).toEqual([7, 0])
+})
+
+test("last week's download is a question too if a few students are ahead, but an early look is none", () => {
+  const results = { skeleton: [{ tests: [unwritten], hasSecrets: false }] }
+  const entries = [entry("ada", "7", onTime), entry("ben", "skeleton"), entry("cy", null)]
+  const totalsOn = (time: string) =>
+    totalsOf({ settings: due, roster: "ada\nben\ncy", results, collections: [collection(time, entries)] })
+
+  expect(totalsOn("2027-02-07")).toEqual([7, "pending", "pending"])
+  expect(totalsOn("2027-02-01")).toEqual([7, "not due", "not due"])
+})
+
+test("a student who is missing from the latest collection is named", () => {
+  const gradebook = gradebookOf({ collections: [collection("2027-02-07", [entry("ada", "7")])] })
+  expect(notices(gradebook).flatMap(({ cases }) => cases)).toEqual(["ben"])
 })
 
 test("an unreadable upload that could earn a bonus is a question", () => {

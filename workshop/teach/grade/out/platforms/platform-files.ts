@@ -25,6 +25,8 @@ function assignmentsIn(gradebook: Gradebook) {
   return { all: [...inCanvas, ...inMoodle], inMoodle, canvas, moodle, written: [...canvas, ...moodle] }
 }
 
+export const hasPlatform = (gradebook: Gradebook): boolean => assignmentsIn(gradebook).all.length > 0
+
 /** Returns the files by their names. */
 export function formatForPlatforms(gradebook: Gradebook): ReadonlyMap<string, string> {
   const { canvas, moodle } = assignmentsIn(gradebook)
