@@ -1,5 +1,5 @@
 /** `npm run skeletons [FILE …]`, which records what students start from: see `course/skeletons.ts`. */
-import { recordSkeletons } from "../course/skeletons.ts"
+import { recordSkeletons } from "../teach/skeletons/write-record.ts"
 import { root } from "../lib/root.ts"
 import { UsageError } from "../lib/usage-error.ts"
 

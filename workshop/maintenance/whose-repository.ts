@@ -1,5 +1,6 @@
 /** Tells GitHub's workflows whether a student works in this repository: see `.github/workflows/whose.yml`. */
-import { isWrittenByStudents, findUnrecorded } from "../course/skeletons.ts"
+import { isWrittenByStudents } from "../course/skeletons.ts"
+import { findUnrecorded } from "../teach/skeletons/unrecorded.ts"
 import { root } from "../lib/root.ts"
 
 const { corrections, work } = findUnrecorded(root)

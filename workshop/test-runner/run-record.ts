@@ -1,7 +1,7 @@
 /** Collects the events of one run of a suite, so that `workshop test` can show them while the run goes on. */
 import { withoutOurFrames } from "../lib/text/stack.ts"
 import { byId, isSkipped, type TestOutcome, type NextAction, type SuiteOutcome } from "./run/outcome.ts"
-import type { RunListener, TestSelection, TestSession } from "./test-session.ts"
+import type { SessionListener, TestSelection, TestSession } from "./test-session.ts"
 import type { TypeProblem } from "./compile/type-problems.ts"
 import type { TestInfo } from "./suite/protocol.ts"
 
@@ -54,8 +54,8 @@ export class RunRecord {
   }
 
   /** Runs the suite and the type checker. `listener` is told of each event after it has been recorded. */
-  async run(listener: RunListener = {}): Promise<void> {
-    const recording: RunListener = {
+  async run(listener: SessionListener = {}): Promise<void> {
+    const recording: SessionListener = {
       ...listener,
       onStart: (tests) => {
         this.tests = tests

@@ -16,7 +16,8 @@ import type { CodeOwner } from "../course/whose.ts"
 import { byId, doesNotLoad, whatIsNext, type NextAction, type SuiteOutcome } from "./run/outcome.ts"
 import { withProjectFallbacks } from "./progress/project-fallbacks.ts"
 import { inBatches, isQuick } from "./run/batches.ts"
-import type { RunOptions } from "./run/suite-run.ts"
+import { feedback, type Feedback } from "./run/purpose.ts"
+import type { RunListener } from "./run/suite-run.ts"
 import { SuiteRunner } from "./run/suite-runner.ts"
 import type { TypeProblem } from "./compile/type-problems.ts"
 import { firstLessonStepOf, lessonStepOf } from "../course/page-order.ts"
@@ -28,7 +29,7 @@ import type { Effort } from "./effort.ts"
 import { examineFailure } from "./diagnosis/examine.ts"
 
 /** The part of a suite to run: all of it if `seed` is `null` and `only` is empty. */
-export interface TestSelection extends Pick<RunSettings, "seed">, Pick<RunOptions, "skipsLaterSteps"> {
+export interface TestSelection extends Pick<RunSettings, "seed">, Partial<Pick<Feedback, "skipsLaterSteps">> {
   /** Tests and groups: `4e.5`, `4c`. */
   readonly only: readonly string[]
   /** Whether to wait for a debugger. */
@@ -39,22 +40,10 @@ export interface TestSelection extends Pick<RunSettings, "seed">, Pick<RunOption
   readonly recording?: RecordingRequest
 }
 
-export interface RunListener extends Pick<
-  RunOptions,
-  "onBegin" | "onEnd" | "onTest" | "onOutput" | "onLeftOut" | "onInspector" | "signal"
-> {
+export interface SessionListener extends RunListener {
   /** Called first, with the tests that will run, in display order. */
   readonly onStart?: (tests: readonly TestInfo[]) => void
 }
-
-/**
- * The options for a run in `workshop test`. A student is waiting for the result, so the run gives up on timeouts early.
- */
-export const studentOptions = {
-  sourceMaps: true,
-  retries: "first",
-  maxWastedMs: 4_000,
-} as const
 
 /** How a suite runs, as far as that depends on the project's language. */
 interface LanguageProfile {
@@ -170,7 +159,7 @@ export class TestSession {
   }
 
   /** Runs the suite. Results for the student's own projects are saved. */
-  async run({ onStart, ...listener }: RunListener, selection: TestSelection): Promise<SuiteOutcome> {
+  async run({ onStart, ...listener }: SessionListener, selection: TestSelection): Promise<SuiteOutcome> {
     const { seed, only, inspect, isTrial, recording, skipsLaterSteps = false } = selection
     const { stage, subject, on } = this
     const source = await this.source()
@@ -190,13 +179,16 @@ export class TestSession {
     const tests = await this.#runner.test(stage, source, {
       ...listener,
       select,
-      ...studentOptions,
-      skipsLaterSteps,
+      sourceMaps: true,
+      purpose: {
+        ...feedback,
+        concurrency: Math.min(processCountFor(stage, isSlow), this.#effort.maxProcesses),
+        keepsQuickTogether: stage.kind === "raft" && !isSlow, // these take less time than starting a process
+        skipsLaterSteps,
+      },
       knownFailures: isSaved && inspect !== true ? knownFailures(stage, tested) : {},
-      keepsQuickTogether: stage.kind === "raft" && !isSlow, // these take less time than starting a process
       measuresCoverage: recording !== undefined, // the lab needs probes, and its result is not saved
       config,
-      concurrency: Math.min(processCountFor(stage, isSlow), this.#effort.maxProcesses),
     })
     let outcome: SuiteOutcome = { stage, subject: subject.name, tests }
 

@@ -6,7 +6,7 @@ import { formatProjects, kitFile, stages, type Stage } from "../../course/stages
 import { CannotUpdate } from "../../course/update/update.ts"
 import { git, remoteCommit, tryGit } from "../../lib/git.ts"
 import { formatSome } from "../../lib/text/style.ts"
-import { referencePaths } from "./contents.ts"
+import { referencePaths } from "./releases.ts"
 
 /**
  * Throws if the kit is on a branch that may be a student's, to which the instructor may have switched in order to read

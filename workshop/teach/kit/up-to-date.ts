@@ -3,7 +3,8 @@
  * skeletons (`skeletons.txt`), and not from the folder, since the instructor's own solutions may be there: see ADR 1.
  */
 import { hashFiles, readFiles } from "../../lib/files.ts"
-import { readSkeletons, countStubs, findUnrecorded } from "../../course/skeletons.ts"
+import { readSkeletons, countStubs } from "../../course/skeletons.ts"
+import { findUnrecorded } from "../skeletons/unrecorded.ts"
 import { folder, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { root } from "../../lib/root.ts"

@@ -5,6 +5,7 @@ import { isSafetyId } from "../../course/safety.ts"
 import { conclusiveKinds, defaultConfig, type TestInfo, type TimeLimits } from "../../test-runner/suite/protocol.ts"
 import { referenceSource, type CodeSource } from "../../test-runner/compile/code-source.ts"
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
+import { withRetries } from "../../test-runner/run/purpose.ts"
 import { SuiteRunner, type ProjectOptions } from "../../test-runner/run/suite-runner.ts"
 import { testsOfRequiredWork } from "./required-work.ts"
 import type { Depth } from "./depth.ts"
@@ -117,7 +118,7 @@ function optionsFor(job: Job, depth: Depth, costs: Map<string, number>): Project
     }
   }
 
-  const longTimeoutOptions = { config: { timeLimits: generousLimits }, retries: "all" } as const
+  const longTimeoutOptions = { config: { timeLimits: generousLimits }, purpose: withRetries } as const
   if (job.kind === "skeleton") {
     return {
       ...longTimeoutOptions,
@@ -146,7 +147,7 @@ function optionsFor(job: Job, depth: Depth, costs: Map<string, number>): Project
   const usualThoroughness = isVariant ? 0.25 : 1
   return {
     config: { thoroughness: full ? 10 : usualThoroughness, timeLimits: generousLimits },
-    retries: "all",
+    purpose: withRetries,
     select: (all) => all.filter((test) => runsOnCorrectCode(job, test, depth)),
     onTest: ({ id }, milliseconds) => {
       if (job.kind === "reference") costs.set(id, milliseconds)

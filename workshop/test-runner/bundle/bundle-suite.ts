@@ -12,7 +12,6 @@ import { toLoadFailure, minified } from "./bundle.ts"
 import { referenceSource } from "../compile/code-source.ts"
 import { compile, type CompileResult } from "../compile/compile.ts"
 import { entryFolder, instructorsFiles, isWorkshopCode, suitePolicy } from "./suite-imports.ts"
-import { withAdviceOnMoves } from "./moved-imports.ts"
 
 /** A suite that does not load. The exit code is 1 because the command was used correctly. */
 export class BrokenSuite extends UsageError {
@@ -75,8 +74,7 @@ async function bundleProgram(entry: string, extraFiles: readonly string[], seale
   })
 
   return await built.catch((error: unknown) => {
-    const { summary } = toLoadFailure(error)
-    throw new BrokenSuite(hasPrivateTests ? withAdviceOnMoves(summary) : summary)
+    throw new BrokenSuite(toLoadFailure(error).summary)
   })
 }
 

@@ -31,7 +31,7 @@ const passedMilestone = z.object({
 const savedTest = z.object({
   id: z.string(),
   rules: z.array(z.number()).readonly(),
-  timeFactor: z.number().default(1), // release 6.0 did not save it
+  timeFactor: z.number().default(1),
   passed: z.boolean(),
 })
 
@@ -63,7 +63,7 @@ const resultSchema = z.object({
       title: z.string(),
       rules: z.array(z.number()).readonly(),
       doesNotLoad: z.boolean(),
-      /** Release 6.0 saved a string, which is ignored. */
+      /** A stored result may have a string here, which is ignored. */
       location: z.object({ file: z.string(), line: z.number().exactOptional() }).optional().catch(undefined),
     })
     .optional(),
@@ -74,7 +74,7 @@ const resultSchema = z.object({
   fingerprint: z.string(),
   /** A hash of the suite and of the project's own files in the last run. */
   own: z.string(),
-  /** A hash of each file in `projects/` that the last run depended on, by path. Release 6.0 did not save them. */
+  /** A hash of each file in `projects/` that the last run depended on, by path. A stored result may lack them. */
   sources: z.record(z.string(), z.string()).optional(),
   /** The milestones that have passed all their tests on one version of their files. */
   passed: z.array(passedMilestone),

@@ -17,7 +17,7 @@ import {
 } from "../suite/protocol.ts"
 import { inBatches, inQueues, isQuick, shuffled } from "./batches.ts"
 import type { StudentFunction } from "../coverage/instrumented-project.ts"
-import type { Sandbox } from "../sandbox/sandbox.ts"
+import { sandboxFor, type Purpose } from "./purpose.ts"
 import { isWrong, type TestOutcome } from "./outcome.ts"
 import type { TestReport } from "../process/messages.ts"
 import { RunResults, skippableAmong } from "./run-results.ts"
@@ -26,11 +26,20 @@ import { NotGraded } from "../timeouts/watchdog.ts"
 import { withCitations } from "../suite/citations.ts"
 import { withSlipLocation } from "./locate-slip.ts"
 
-export interface RunOptions {
-  /** Selects and orders the tests. Default: all. */
-  readonly select?: (all: readonly TestInfo[]) => readonly TestInfo[]
-  /** A seed for the order of the tests in each group. */
-  readonly shuffle?: number
+/** The tests to run, and the project that has been bundled for them. */
+interface PreparedSuite {
+  readonly tests: readonly TestInfo[]
+  readonly settings: RunSettings
+  /** Why the project's files cannot be loaded. If this is set, every test fails for this reason. */
+  readonly loadFailure: Failure | undefined
+  /** The student's functions, if the project was bundled with probes. */
+  readonly functions: readonly StudentFunction[] | undefined
+  /** Lists the files that define the tests. It is called only if a test has a mistake. */
+  readonly testFiles: () => readonly string[]
+}
+
+/** Follows a run, and may end it. */
+export interface RunListener {
   /** Called before a test runs, and again if it is retried. */
   readonly onBegin?: (test: TestInfo) => void
   /** Called when a test has stopped running. Its result may be reported later: see `run-results.ts`. */
@@ -44,33 +53,6 @@ export interface RunOptions {
   readonly signal?: AbortSignal
   /** Ends the run after the first test for which it returns true. */
   readonly shouldStop?: (test: TestOutcome) => boolean
-  /**
-   * Whether to retry a test after a timeout. With `all`, always. With `first`, only until some test fails for another
-   * reason, since that bug may also cause the timeouts. Default: never.
-   */
-  readonly retries?: "all" | "first"
-  /**
-   * One infinite loop or missing reply may hold up a hundred tests. Once such tests have taken this long together,
-   * the related tests (see `FailureStats`) are left undecided. Default: no limit.
-   */
-  readonly maxWastedMs?: number
-  /** Whether a failure skips the slow tests of later lesson steps. `select` must then use `inRunningOrder`. */
-  readonly skipsLaterSteps?: boolean
-  /**
-   * For grading: the time that the whole run may use. No limit then depends on how busy the machine is: see
-   * `../timeouts/stopwatch.ts`.
-   */
-  readonly seconds?: number
-  /** Runs the suite and an untrusted project in this sandbox. */
-  readonly sandbox?: Sandbox
-  /** Lists the files that define the tests. It is called only if a test has a mistake. */
-  readonly testFiles?: () => readonly string[]
-  /** The student's functions, if the project was bundled with probes. */
-  readonly functions?: readonly StudentFunction[] | undefined
-  /** The number of processes that run tests at the same time. Default: 1. */
-  readonly concurrency?: number
-  /** See `inQueues`. */
-  readonly keepsQuickTogether?: boolean
 }
 
 /** The failures that can happen to correct code on a busy machine. Infinite loops are detected by CPU time instead. */
@@ -100,10 +82,11 @@ export interface ProcessPool {
 
 /** Runs one suite on one project. If a process dies, the current test fails and a new process runs the rest. */
 export class SuiteRun {
-  readonly #options: RunOptions
+  readonly #suite: PreparedSuite
+  readonly #purpose: Purpose
+  readonly #listener: RunListener
   readonly #processes: ProcessPool
   readonly #openProcesses = new Set<RunningSuite>()
-  readonly #tests: readonly TestInfo[]
   readonly #results: RunResults
   /** The tests that are retried in a new process with longer limits. */
   readonly #retried = new Set<string>()
@@ -122,30 +105,26 @@ export class SuiteRun {
   /** The time that the suite's processes have used so far, in milliseconds. It is measured only in grading. */
   #used = 0
 
-  /** @param loadFailure  why the project's files cannot be loaded. If this is set, every test fails for this reason */
-  constructor(
-    tests: readonly TestInfo[],
-    settings: RunSettings,
-    options: RunOptions,
-    processes: ProcessPool,
-    loadFailure?: Failure,
-  ) {
-    this.#tests = tests
+  constructor(suite: PreparedSuite, purpose: Purpose, listener: RunListener, processes: ProcessPool) {
+    const { tests, settings, loadFailure } = suite
+    this.#suite = suite
     this.#settings = settings
-    this.#options = options
+    this.#purpose = purpose
+    this.#listener = listener
     this.#processes = processes
     if (loadFailure) this.#loadFailures.set(settings.module, loadFailure)
 
-    const skippable = options.skipsLaterSteps ? skippableAmong(tests, settings) : []
+    const skippable = purpose.kind === "feedback" && purpose.skipsLaterSteps ? skippableAmong(tests, settings) : []
     this.#results = new RunResults(skippable, (test, milliseconds) => {
-      options.onTest?.(test, milliseconds)
-      if (options.shouldStop?.(test) === true) this.#stop()
+      listener.onTest?.(test, milliseconds)
+      if (listener.shouldStop?.(test) === true) this.#stop()
     })
   }
 
   /** @returns the tests that ran, sorted by id */
   async runAll(): Promise<readonly TestOutcome[]> {
-    const { concurrency = 1, seconds, shuffle, signal } = this.#options
+    const { signal } = this.#listener
+    const seconds = this.#purpose.kind === "grading" ? this.#purpose.seconds : undefined
     signal?.throwIfAborted()
     signal?.addEventListener("abort", () => this.#end())
 
@@ -155,17 +134,29 @@ export class SuiteRun {
       this.#end(new NotGraded("time ran out, and `ps` is needed to tell whether the machine was busy"))
     const timer = seconds === undefined || this.#keepsTime ? undefined : setTimeout(giveUp, 1000 * seconds)
 
-    const batches = inBatches(this.#tests)
-    const queue = shuffle === undefined ? batches : shuffled(batches, shuffle, (test) => this.#categoryOf(test))
-    const queues = inQueues(queue, concurrency, this.#options.keepsQuickTogether).map((queue) => this.#runQueue(queue))
     try {
-      await Promise.all(queues)
+      await Promise.all(this.#queues().map((queue) => this.#runQueue(queue)))
     } finally {
       clearTimeout(timer)
     }
 
     signal?.throwIfAborted()
     return this.#results.all
+  }
+
+  /** The tests for each process. */
+  #queues(): readonly (readonly TestInfo[])[] {
+    const purpose = this.#purpose
+    const batches = inBatches(this.#suite.tests)
+
+    switch (purpose.kind) {
+      case "feedback":
+        return inQueues(batches, purpose.concurrency, purpose.keepsQuickTogether)
+      case "grading":
+        return [shuffled(batches, purpose.orderSeed, (test) => this.#categoryOf(test)).flat()]
+      case "check":
+        return [this.#suite.tests]
+    }
   }
 
   /** Runs tests one after another. A test is tried until it has a result, each further time in a new process. */
@@ -203,7 +194,7 @@ export class SuiteRun {
         }
       }
       this.#countWaste(test, performance.now() - start)
-      this.#options.onEnd?.(test)
+      this.#listener.onEnd?.(test)
     }
     if (process) this.#close(process)
   }
@@ -214,7 +205,7 @@ export class SuiteRun {
    * build, and pass them off as its own in the next.
    */
   #buildToLoad({ id }: TestInfo): MixedBuild | undefined {
-    if (!this.#options.sandbox) return undefined
+    if (!sandboxFor(this.#purpose)) return undefined
     if (id === mustFail.id) return undefined // it looks for tampering in the process that has run the last tests
 
     const build = this.#settings.byTest[id] ?? this.#settings
@@ -232,7 +223,9 @@ export class SuiteRun {
    * waiting, and not into infinite loops, the short tests still run, since one of them may reveal the cause.
    */
   #isWasteOfTime(test: TestInfo): boolean {
-    const { maxWastedMs = Infinity } = this.#options
+    if (this.#purpose.kind !== "feedback") return false
+
+    const { maxWastedMs } = this.#purpose
     const { loopingMs, waitingMs } = this.#failureStatsFor(test)
     return loopingMs > maxWastedMs || (!isQuick(test) && waitingMs > maxWastedMs)
   }
@@ -250,7 +243,7 @@ export class SuiteRun {
 
   #addUsedTime(milliseconds: number): void {
     this.#used += milliseconds
-    if (this.#used > 1000 * (this.#options.seconds ?? Infinity)) this.#end()
+    if (this.#purpose.kind === "grading" && this.#used > 1000 * this.#purpose.seconds) this.#end()
   }
 
   #close(process: RunningSuite): void {
@@ -274,7 +267,7 @@ export class SuiteRun {
     const { module, server } = build.mayBeIncompatible === true ? this.#settings : build
 
     try {
-      await process.load({ ...this.#settings, module, server, timeLimits }, this.#options.onInspector)
+      await process.load({ ...this.#settings, module, server, timeLimits }, this.#listener.onInspector)
       return process
     } catch (error) {
       if (this.#isOver && error instanceof ProcessDied) return process
@@ -316,15 +309,15 @@ export class SuiteRun {
 
     const isFirst = process.isFresh
     const isSecondRun = this.#retried.has(test.id)
-    this.#options.onBegin?.(test)
+    this.#listener.onBegin?.(test)
 
     try {
-      const ran = await process.run(test.id, (text) => this.#options.onOutput?.(text, test.id))
+      const ran = await process.run(test.id, (text) => this.#listener.onOutput?.(text, test.id))
       const { ms, leftOut, remark, probes, recorded } = ran
       const failure = ran.failure && this.#completed(ran.failure, test)
-      const { functions } = this.#options
+      const { functions } = this.#suite
       const coverage = functions && { functions, probes }
-      if (leftOut > 0) this.#options.onLeftOut?.(leftOut, test.id)
+      if (leftOut > 0) this.#listener.onLeftOut?.(leftOut, test.id)
 
       if (isSecondRun && failure) this.#failureStatsFor(test).confirmedTimeouts.add(failure.kind)
       if (!isSecondRun && this.#mayBeTimeout(test, ran)) this.#retried.add(test.id)
@@ -341,19 +334,21 @@ export class SuiteRun {
   }
 
   #completed(failure: Failure, { id }: TestInfo): Failure {
-    if (failure.kind === "harness") return withSlipLocation(failure, id, this.#options.testFiles?.() ?? [])
+    if (failure.kind === "harness") return withSlipLocation(failure, id, this.#suite.testFiles())
     return withCitations(failure, this.#settings.stage)
   }
 
   /** Whether a busy machine may have caused this failure. */
   #mayBeTimeout(test: TestInfo, { failure, interrupted }: TestReport): boolean {
-    const { retries } = this.#options
     if (!failure || failure.kind === "cpu-timeout") return false
     if (interrupted) return true // code that was stopped halfway may have left invalid state behind
 
     const { confirmedTimeouts, hasOtherFailure } = this.#failureStatsFor(test)
-    if (!timeoutKinds.has(failure.kind) || confirmedTimeouts.has(failure.kind) || retries === undefined) return false
-    return retries === "all" || !hasOtherFailure
+    if (!timeoutKinds.has(failure.kind) || confirmedTimeouts.has(failure.kind)) return false
+
+    const purpose = this.#purpose
+    if (purpose.kind === "feedback") return !hasOtherFailure
+    return purpose.kind === "grading" || purpose.retries
   }
 
   #record(test: TestOutcome, milliseconds: number): void {

@@ -53,9 +53,15 @@ export interface ForAllOptions<T> {
 }
 
 /** Runs `body` on random examples, and reports the smallest one on which an assertion fails. */
-export function forAll<T>(examples: fc.Arbitrary<T>, body: (example: T) => void, options: ForAllOptions<T> = {}): void {
+export function forAll<T>(
+  examples: fc.Arbitrary<T>,
+  body: (example: T) => void,
+  options: ForAllOptions<T> = {},
+  ...extra: never[]
+): void {
   const { scenario = show, runs = 200 } = options
-  requireUsage(hasOnlyFields(options, ["scenario", "runs"]) && runs > 0, "forAll(examples, body, { scenario, runs })")
+  const isWellFormed = hasOnlyFields(options, ["scenario", "runs"]) && runs > 0 && extra.length === 0
+  requireUsage(isWellFormed, "forAll(examples, body, { scenario, runs })")
 
   let lastThrown: unknown
   let callTrace = currentCallTrace()

@@ -41,7 +41,7 @@ describe("a wrong setup is refused, with what to do about it", () => {
     ["a package has another version", { ...installed, "node_modules/commander/package.json": "{}" }],
     ["the packages are for another system", installed],
     [
-      "an update of release 7.0 has replaced package.json, and kept the lockfile",
+      "package.json has been replaced, but not the lockfile",
       {
         ...finished,
         "package-lock.json": lockfileFor({ commander: "14.0.2" }),
@@ -56,7 +56,7 @@ describe("a wrong setup is refused, with what to do about it", () => {
     expect(run("before-test.js", files)).toEqual(refusal)
   })
 
-  test("a package.json of release 6.0.0", () => {
+  test("a package.json that lacks an import", () => {
     const imports = { "#suite": "./workshop/suite/index.ts", "#host/*": "./workshop/host/node/*.ts" }
     const { status, lines } = run("workshop.js", { "package.json": JSON.stringify({ ...manifest, imports }) })
 

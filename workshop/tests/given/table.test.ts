@@ -31,7 +31,7 @@ test("a table behaves like a Map, and no change reaches an earlier table", () =>
   fc.assert(agreesWithMap, { seed: 1 })
 })
 
-test("a key is in the bucket in which the reference's snapshots of release 6 have it", () => {
+test("a key is in the bucket in which stored snapshots have it", () => {
   expect(write(emptyTable, "greeting", "hello")[62]?.[27]).toEqual([["greeting", "hello"]])
 })
 

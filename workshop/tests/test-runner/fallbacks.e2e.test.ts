@@ -13,6 +13,7 @@ import { codeSourceFor, subjectFromFiles } from "../../test-runner/compile/code-
 import { describeUnwritten } from "../../test-runner/compile/fallbacks.ts"
 import { StudentFiles } from "../../test-runner/compile/student-files.ts"
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
+import { withRetries } from "../../test-runner/run/purpose.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import { skeletonIn } from "../../test-runner/progress/language.ts"
 import { graderOptions, onlyTests } from "../helpers/fixtures.ts"
@@ -81,7 +82,7 @@ const kindsOf = (tests: readonly TestOutcome[]) =>
 function runTests(files: Texts, ids: readonly string[]): Promise<readonly TestOutcome[]> {
   const stage = stageOf(ids[0] ?? "")
   const source = codeSourceFor(subjectOf(files, stage), stage, "mine")
-  return runner.test(stage, source, { select: onlyTests(...ids), retries: "all" })
+  return runner.test(stage, source, { select: onlyTests(...ids), purpose: withRetries })
 }
 
 async function expectResults(files: Texts, expected: Readonly<Record<string, string>>): Promise<void> {

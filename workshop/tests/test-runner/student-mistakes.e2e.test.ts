@@ -12,6 +12,7 @@ import { editsIn, type CodeSource } from "../../test-runner/compile/code-source.
 import { codeSourceOf } from "../../test-runner/bundle/load-mutants.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import type { TestOutcome } from "../../test-runner/run/outcome.ts"
+import { withRetries } from "../../test-runner/run/purpose.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import { makeSkeletonRoot } from "../../teach/verify/jobs.ts"
 import { parseMutants } from "../../test-runner/suite/mutants.ts"
@@ -40,7 +41,7 @@ async function runTests(
 ): Promise<readonly TestOutcome[]> {
   return await suiteRunner.test(stageOf(ids[0] ?? ""), source, {
     sourceMaps: true,
-    retries: "all",
+    purpose: withRetries,
     select: onlyTests(...ids),
     config: { timeLimits: { computing: 400, waiting: 2000 } }, // shorter than usual, because of the infinite loops
   })
@@ -140,7 +141,7 @@ test("the chapter on snapshots passes its required tests without its optional ru
   const { edits } = findBug("snap-resends-every-heartbeat", [stage]).bug
 
   const tests = await runner.test(stage, codeSourceOf(stage, { edits }), {
-    retries: "all",
+    purpose: withRetries,
     select: (all) => all.filter(({ id, rules }) => id.startsWith("11c") && !rules.some((rule) => optional.has(rule))),
     config,
   })
@@ -171,7 +172,7 @@ test.each([
 
   const mustPass = (test: TestInfo) => isReferenceSolution || !isOptional(readSpec(stage), test)
   const tests = await freshRunner.test(stage, source, {
-    retries: "all",
+    purpose: withRetries,
     select: (all) => all.filter((test) => wanted.test(test.id) && mustPass(test)),
     config,
   })

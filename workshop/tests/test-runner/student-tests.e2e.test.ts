@@ -1,6 +1,6 @@
 /** Tests the tests that students write in `projects/`. `without-suites.e2e.test.ts` runs one in a kit. */
 import { expect, test } from "vitest"
-import { findUnrecorded } from "../../course/skeletons.ts"
+import { findUnrecorded } from "../../teach/skeletons/unrecorded.ts"
 import { kvServerStage } from "../../course/stages.ts"
 import { readSubmission } from "../../teach/grade/collect/read-submission.ts"
 import { LightClone, Terminal, runToEnd } from "../helpers/clone.ts"

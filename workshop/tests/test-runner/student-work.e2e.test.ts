@@ -1,7 +1,7 @@
 /**
  * Takes one student's work through the whole course, with each project running on that student's own earlier ones.
  * The work was written from the pages alone, so a failure here means that a test needs something that the pages do not
- * teach, or that work for release 6.0.0 no longer runs.
+ * teach, or that work which students have already done no longer runs.
  */
 import { afterAll, expect, test } from "vitest"
 import { exerciseTestedBy } from "../../course/exercises.ts"
@@ -9,6 +9,7 @@ import { groupOf, isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { simulationStage, stages, type Stage } from "../../course/stages.ts"
 import { codeSourceFor, subjectFromFiles } from "../../test-runner/compile/code-source.ts"
+import { withRetries } from "../../test-runner/run/purpose.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import type { TestInfo } from "../../test-runner/suite/protocol.ts"
 import { studentProjectFiles } from "../helpers/student-work.ts"
@@ -35,7 +36,7 @@ async function expectToPass(
   const subject = subjectFromFiles("student", stage, files)
 
   const tests = await runner.test(stage, codeSourceFor(subject, stage, "mine"), {
-    retries: "all",
+    purpose: withRetries,
     config: { thoroughness: 0.1 }, // fewer random examples, but a student's time limits
     select: (all) => all.filter(isSelected),
   })

@@ -4,6 +4,7 @@ import { isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { parseStage } from "../../course/stages.ts"
 import { nextToFix } from "../../test-runner/run/outcome.ts"
+import { feedback } from "../../test-runner/run/purpose.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import { inRunningOrder } from "../../test-runner/test-session.ts"
 import { isUndecided } from "../../test-runner/suite/protocol.ts"
@@ -20,7 +21,7 @@ test("after a trigger that never stops firing, the other tests are left undecide
 
   const tests = await runner.test(stage, editedStudentWork(stage, edits), {
     select: onlyTests("5c.1", "5c.2", "5b.3"),
-    maxWastedMs: 0,
+    purpose: { ...feedback, maxWastedMs: 0 },
   })
 
   expect(tests.map(({ failure }) => isUndecided(failure))).toEqual([false, true, true])
@@ -34,7 +35,7 @@ test("an infinite loop in optional work leaves no required test and no other gro
 
   const tests = await runner.test(stage, editedStudentWork(stage, edits), {
     select: onlyTests("3a.11", "3b.1", "3c.1"),
-    maxWastedMs: 0,
+    purpose: { ...feedback, maxWastedMs: 0 },
     config: { timeLimits: { computing: 400, waiting: 4000 } },
   })
 

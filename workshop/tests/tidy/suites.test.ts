@@ -1,7 +1,6 @@
 /** Checks that the suites keep the layout that `tests/README.md` describes, so that an id leads to its test. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import ts from "typescript"
 import { expect, test } from "vitest"
 import { groupOf } from "../../course/required.ts"
 import { folder, stages } from "../../course/stages.ts"
@@ -51,33 +50,6 @@ test.for(stages)("project $n: every id stands literally beside its test", async 
 
   const defined = (await runner.list(stage)).map(({ id }) => id)
   expect(ascending(testFilesOf(stage).flatMap(idsIn))).toEqual(defined)
-})
-
-/** Whether a call has one of the old names or signatures in `suite/compatibility.ts`. */
-function isDeprecated({ expression, arguments: args }: ts.CallExpression, fromSuite: readonly string[]): boolean {
-  if (!ts.isIdentifier(expression) || !fromSuite.includes(expression.text)) return false
-
-  const [, , options] = args
-  const takesOptions = ["test", "forAll", "forSeeds"].includes(expression.text)
-  if (takesOptions) return options !== undefined && !ts.isObjectLiteralExpression(options)
-  return ["same", "matches", "holds", "refuses", "rejects"].includes(expression.text)
-}
-
-test("the suites use nothing of #suite that is deprecated", () => {
-  const found: string[] = []
-
-  for (const path of typeScriptFilesIn("tests")) {
-    const file = ts.createSourceFile(path, read(path), ts.ScriptTarget.Latest)
-    const fromSuite = /\{([^{}]*)\} from "#suite"/.exec(file.text)?.[1]?.match(/\w+/g) ?? []
-
-    const visit = (node: ts.Node): void => {
-      if (ts.isCallExpression(node) && isDeprecated(node, fromSuite)) found.push(`${path}: ${node.getText(file)}`)
-      node.forEachChild(visit)
-    }
-    visit(file)
-  }
-
-  expect(found).toEqual([])
 })
 
 test("project 8 scores the bugs that its catalogue describes, and 100 others", () => {

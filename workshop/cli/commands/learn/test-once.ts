@@ -3,7 +3,7 @@ import { stdout } from "#host/terminal"
 import { print, progressLine } from "../../../lib/text/output.ts"
 import { dim } from "../../../lib/text/style.ts"
 import type { SuiteOutcome } from "../../../test-runner/run/outcome.ts"
-import type { RunListener, TestSelection, TestSession } from "../../../test-runner/test-session.ts"
+import type { SessionListener, TestSelection, TestSession } from "../../../test-runner/test-session.ts"
 import { formatGroups } from "../../report/list.ts"
 import { formatHeading, formatTestCommand } from "../../report/report.ts"
 import { RunRecord } from "../../../test-runner/run-record.ts"
@@ -22,7 +22,7 @@ export async function testOnce(
   const record: RunRecord = new RunRecord(session, selection, (test) => spoilers.includesAhead(test, record))
   await runAndList(record)
 
-  const summary = formatDueExperiment(record, spoilers) ?? formatSummary(record, listsTypeErrors)
+  const summary = formatDueExperiment(record, spoilers) ?? formatEnding(record, listsTypeErrors)
   print(["", ...summary].join("\n"))
 
   return record.outcome
@@ -37,7 +37,7 @@ async function runAndList(record: RunRecord): Promise<void> {
   }
 
   let listed = 0
-  const listener: RunListener = {
+  const listener: SessionListener = {
     onInspector: (url) => printAboveProgress(`\n${describeInspector(url)}\n`),
     onOutput: (text) => {
       if (record.tests.length === 1) printAboveProgress(quoteOutput(text))
@@ -70,7 +70,7 @@ const quoteOutput = (text: string): string => text.replace(/\r?\n$/, "").replace
  */
 const minRows = 36
 
-function formatSummary(record: RunRecord, listsTypeErrors: boolean): readonly string[] {
+function formatEnding(record: RunRecord, listsTypeErrors: boolean): readonly string[] {
   const isOneTest = record.tests.length === 1
   const isInFull = isOneTest || record.selection.seed !== null
   const rows = isInFull ? Infinity : Math.max(minRows, (stdout().rows ?? 0) - 1) // one line is for the prompt

@@ -5,8 +5,9 @@ import type { Stage } from "../../../course/stages.ts"
 import { codeSourceFor } from "../../../test-runner/compile/code-source.ts"
 import { brokenRules, nextToFix, type SuiteOutcome } from "../../../test-runner/run/outcome.ts"
 import { locationToFix } from "../../../test-runner/diagnosis/location-to-fix.ts"
+import { feedback } from "../../../test-runner/run/purpose.ts"
 import type { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
-import { inRunningOrder, studentOptions } from "../../../test-runner/test-session.ts"
+import { inRunningOrder } from "../../../test-runner/test-session.ts"
 import type { Bug } from "../../../test-runner/suite/mutants.ts"
 import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { leadsTo, showsEditedFunction } from "./functions.ts"
@@ -63,8 +64,8 @@ export async function runAsStudent(
   const source = codeSourceFor(work.subject, stage, "reference")
   const tests = await runner.test(stage, source, {
     select: (all) => inRunningOrder(stage, all.filter(isSelected)),
-    ...studentOptions,
-    skipsLaterSteps: true,
+    sourceMaps: true,
+    purpose: { ...feedback, skipsLaterSteps: true },
   })
 
   const outcome = { stage, subject: "mine", tests }

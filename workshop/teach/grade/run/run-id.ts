@@ -12,7 +12,7 @@ export function runIdFor({ settings, suites, privateTests }: Course, stage: Stag
   const { earlierProjects, seeds, limits, trusted } = settings
   const isTrusted = trusted.includes(submission)
 
-  // In a course of release 6.0.0, all folders have the same digest, and the stored ids have it once.
+  // If `suites` has a single digest for all folders, the stored ids have it once.
   const digests = new Set(privateTests.suiteFoldersFor(stage).map((folder) => suites.get(folder)))
   const all = [
     ...digests,

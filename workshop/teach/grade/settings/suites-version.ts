@@ -55,7 +55,7 @@ interface SuitesSetting {
 export function parseSuitesSetting(setting = ""): SuitesSetting | undefined {
   const [, digests = "", commit] = /^(\S+)(?: from commit ([0-9a-f]+))?$/.exec(setting) ?? []
 
-  // Release 6.0.0 had one digest for everything.
+  // In a course folder of format 1, this can be a single digest for all suites.
   const isSingleDigest = /^[0-9a-f]{12}$/.test(digests)
   if (isSingleDigest) return { version: new Map(suiteFolders.map((folder) => [folder, digests])), commit }
 

@@ -3,13 +3,13 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { settingsPath } from "../../../course/editor-settings.ts"
-import { addTutorFiles, findOwnText, fingerprintOf } from "../../../teach/commands/tutor.ts"
-import { tutorFiles } from "../../../teach/kit/contents.ts"
+import { addTutorFiles, marked } from "../../../teach/commands/tutor.ts"
+import { tutorFiles } from "../../../teach/kit/templates.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { capture } from "../../helpers/run-here.ts"
 
-const textOf = (path: string): string => tutorFiles().get(path)?.trim() ?? expect.fail()
+const textOf = (path: string): string => tutorFiles().get(path) ?? expect.fail()
 
 function makeClone(files: Readonly<Record<string, string>>) {
   const folder = makeFolder(files)
@@ -44,36 +44,25 @@ test("tutor writes instructions for a full clone, can run twice, and never overw
   expect(read("CLAUDE.md")).toEqual(studentsFile)
   expect(filesIn(".", folder)).toEqual([".github/copilot-instructions.md", settingsPath, "AGENTS.md", "CLAUDE.md"])
   expect(read("AGENTS.md")).toContain("`solutions/`, `tests/`")
-  expect(read("AGENTS.md")).not.toMatch(/sealed|kit\.json|^<!--/m)
+  expect(read("AGENTS.md")).not.toMatch(/sealed|kit\.json|^<!-- (?!.*workshop tutor)/m)
   expect(JSON.parse(read(settingsPath))).toEqual({ "editor.inlineSuggest.enabled": false })
 })
 
-test.each([...tutorFiles().keys()])("a later release can find this release's %s, in order to replace it", (path) => {
-  const text = textOf(path)
-  const advice = `add "${fingerprintOf(text)}" to ownFingerprints in tutor.ts, and keep the others`
-
-  expect(findOwnText(`my notes\n\n${text}\n\nmore of them\n`), advice).toBe(text)
-})
-
-test("tutor replaces its own earlier text, and keeps what a student has written around it", async () => {
-  const earlier = "Read [AGENTS.md](AGENTS.md) for instructions on how to help here."
-  const reformatted = textOf("AGENTS.md").replaceAll("\n  ", " ")
-  const { read, tutor } = makeClone({
-    "CLAUDE.md": `Be brief.\r\n${earlier}\r\n`,
-    "AGENTS.md": `Before\n\n${reformatted}\n\nAfter\n`,
-  })
+test("tutor replaces what is between its markers, and keeps what a student has written around them", async () => {
+  const { read, tutor } = makeClone({ "AGENTS.md": `Before\r\n\r\n${marked("Other words.")}\r\n\r\nAfter\r\n` })
 
   expect((await tutor()).isDone).toBe(true)
-  expect(read("CLAUDE.md")).toBe("Be brief.\n@AGENTS.md\n")
-  expect(read("AGENTS.md")).toBe(`Before\n\n${textOf("AGENTS.md")}\n\nAfter\n`)
+  expect(read("AGENTS.md")).toBe(`Before\n\n${marked(textOf("AGENTS.md"))}\n\nAfter\n`)
 })
 
-test("tutor leaves instructions alone that a student has edited", async () => {
-  const edited = textOf("AGENTS.md").replace("## Do not", "Answer in French.\n\n## Do not")
-  const { read, tutor } = makeClone({ "AGENTS.md": edited })
+test.each([
+  ["no marker", textOf("AGENTS.md").replace("## Do not", "Answer in French.\n\n## Do not")],
+  ["only the first marker", marked("Answer in French.").replace(/.*$/, "")],
+])("tutor leaves a file alone that has %s", async (_, text) => {
+  const { read, tutor } = makeClone({ "AGENTS.md": text })
 
   expect((await tutor()).isDone).toBe(false)
-  expect(read("AGENTS.md")).toBe(edited)
+  expect(read("AGENTS.md")).toBe(text)
 })
 
 test.each([

@@ -5,7 +5,8 @@ import { correctLog } from "./uploads.ts"
 export const secretSeeds = "seeds: 271828\n"
 
 export const secretTests = `import { test, group, same } from "#suite"
-import { logOf, project } from "#tests/04-the-log/logs.ts"
+import { logOf } from "#tests/04-the-log/support/logs.ts"
+import { project } from "#tests/04-the-log/support/project.ts"
 group("4p", "SECRET group", () => test("4p.1", [1], "SECRET title", () => {
   const log = { ...logOf(), entries: [{ term: 1, command: "SECRET command" }] }
   same(project.lastIndex(log), 1, "SECRET scenario")

@@ -17,10 +17,13 @@ function conditionsWith(suites: string, imported?: string): string {
   return runIdFor(openCourse(folder), logStage, "abcdef012345").conditions
 }
 
-test.each(["0123456789ab", "0123456789ab from commit abc123"])("%s gives the ids that 6.0.0 gave", (suites) => {
-  expect(conditionsWith(suites)).toBe("e17e692439ef")
-  expect(conditionsWith(suites, "#tests/support/inputs.ts")).toBe("a3283fb89da9")
-})
+test.each(["0123456789ab", "0123456789ab from commit abc123"])(
+  "%s gives the ids under which its results are stored",
+  (suites) => {
+    expect(conditionsWith(suites)).toBe("e17e692439ef")
+    expect(conditionsWith(suites, "#tests/support/inputs.ts")).toBe("a3283fb89da9")
+  },
+)
 
 test("a value that lacks a project is refused", () => {
   expect(parseSuitesSetting(formatSuitesSetting().replace(/,5=\w+/, ""))).toBeUndefined()

@@ -29,11 +29,8 @@ const fromRoot = (path: string): string => "../".repeat(levels) + path.slice(1)
 /** For Yarn's sake, esbuild takes `__virtual__/NAME/2/` to mean two levels up. */
 const throughYarn = (path: string): string => `__virtual__/x/${levels}${path}`
 
-/**
- * A type that has an error only if the compiler has read the secret. In project 3, the word `patience` made release
- * 6.0.0 run the compiler.
- */
-const probeOf = (type: string): string => `type Probe = (0 extends ${type} ? { patience: 1 } : {})["patience"]`
+/** A type that has an error only if the compiler has read the secret. */
+const probeOf = (type: string): string => `type Probe = (0 extends ${type} ? { seen: 1 } : {})["seen"]`
 
 export const outsidePaths: readonly OutsidePath[] = [
   {

@@ -164,7 +164,8 @@ const imports = [
   'import assert, { strictEqual } from "node:assert"',
   'import fc from "fast-check"',
   'import * as suite from "#suite"',
-  'import { logOf, project } from "#tests/04-the-log/logs.ts"', // as in the guide of release 6.0.0
+  'import { logOf } from "#tests/04-the-log/support/logs.ts"',
+  'import { project } from "#tests/04-the-log/support/project.ts"',
 ]
 
 const testsWith = (bodies: readonly string[]): readonly string[] => [
@@ -185,6 +186,10 @@ test("an assertion that is called wrongly is an error", async () => {
     'suite.assertThrows(() => project.lastIndex(null), /x/, "")',
     'void suite.assertRejects(new Promise(() => {}), {}, "")',
     "suite.forSeeds({ first: 1, cuont: 5 }, () => assert.fail())",
+    "suite.forSeeds(1, 5, () => {})",
+    "suite.forAll(fc.nat(), () => {}, String, 5)",
+    "suite.forAll(fc.nat(), () => {}, undefined, 5)",
+    'suite.same(1, 1, "")',
     "suite.forAll(fc.nat(), (n) => n < 0)",
     "suite.forAll(fc.nat(), async () => {})",
     'suite.test("4z.99", "", { rules: [1] }, () => assert.fail())',
@@ -195,20 +200,11 @@ test("an assertion that is called wrongly is an error", async () => {
   for (const [i, slip] of slips.entries()) expect.soft(failures[i], slip).toMatchObject(slipAt(imports.length + i + 1))
 })
 
-test("the names and signatures of release 6.0.0 still pass and fail", async () => {
-  const bodiesFor = (n: number) => [
-    `suite.same(1, ${n}, "")`,
-    `suite.matches({ a: 1, b: 2 }, { a: ${n} }, "")`,
-    `suite.holds(1 === ${n}, "", "", "")`,
-    `suite.refuses(() => { throw new RangeError("1") }, "RangeError", ["${n}"], "")`,
-    `await suite.rejects(Promise.reject(new Error("1")), undefined, ["${n}"], "")`,
-    `suite.forSeeds(1, ${n}, (seed) => suite.same(seed, 1, ""))`,
-    `let runs = 0; suite.forAll(fc.nat(), () => void runs++, String, ${n}); suite.same(runs, 1, "")`,
-  ]
-  const failures = await failuresOf(4, testsWith([...bodiesFor(1), ...bodiesFor(2)]))
-
-  const expected = [...bodiesFor(1).map(() => undefined), ...bodiesFor(2).map(() => "wrong-result")]
-  expect(failures.map((failure) => failure?.kind)).toEqual(expected)
+test.for([
+  ['import { same } from "#suite"; same(1, 1, "")', 'for import "same"'],
+  ['import { test } from "#suite"; test("4z.1", [1], "a title", () => {})', 'expected test("4a.1", "a title"'],
+] as const)("a file with %s is refused as a whole", async ([code, message]) => {
+  await expect(failuresOf(4, [code])).rejects.toThrow(message)
 })
 
 describe("a helper's import", () => {
@@ -219,7 +215,7 @@ describe("a helper's import", () => {
     [join(root, "projects/04-the-log/index.ts"), "#reference/04-the-log"],
     [join(root, "solutions/04-the-log"), "#reference/04-the-log"],
     ["vitest", 'from "#suite"'],
-    ["#tests/raft/build.ts", '"#tests/support/raft/build.ts"'],
+    ["#tests/04-the-log/logs.ts", 'Could not resolve "#tests/04-the-log/logs.ts"'],
   ])("of %s is refused with advice", async ([path, advice]) => {
     await expect(withHelper(`import ${JSON.stringify(path)}`)).rejects.toThrow(new RegExp(`helper.ts:1: .*${advice}`))
   })

@@ -143,7 +143,6 @@ async function beginSomeWork(): Promise<void> {
 test("after project 7, an export keeps the work that is begun, and npm start runs even project 11's servers", async () => {
   writeFiles(clone.path, raftOnly)
   await beginSomeWork()
-  clone.write("projects/route.txt", "raft-first\n") // left over from release 6
   const exported = new Exported()
   await clone.expectSuccess(`export ${exported.path} --project 11`, "`toRequest`")
 
@@ -152,7 +151,6 @@ test("after project 7, an export keeps the work that is begun, and npm start run
   expect(exported.read(noted)).toContain("// My plan")
   expect(exported.read("projects/03-planning/PLAN.md")).toBe("My answers")
   expect(exported.read("README.md")).toContain("`toRequest`")
-  expect(existsSync(join(exported.path, "projects/route.txt"))).toBe(false)
 
   const clusterFile = "projects/03-planning/given/cluster.json"
   let addresses = exported.read(clusterFile)

@@ -191,7 +191,7 @@ describe("the place where a student stopped", () => {
     expect(findStoppingPoint(fullStage)).toMatchObject({ kind: "open", group: "11e", file: reads })
   })
 
-  test("is found in the results that release 6.0 saved", () => {
+  test("is found in stored results that lack the newer fields", () => {
     const result = {
       tests: [{ id: "4c.1", rules: [5], passed: false }],
       on: "mine",

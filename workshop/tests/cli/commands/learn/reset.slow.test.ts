@@ -82,8 +82,8 @@ test("--restore saves the work that it replaces, and every copy stays", async ()
   expect(student.read(index)).toBe("// first try\n")
 })
 
-test("a copy survives the deletion of .workshop, even one that release 6 has made in there", async () => {
-  student.write(`.workshop/kept/04-the-log/yesterday/${index}`, "// by release 6\n")
+test("a copy survives the deletion of .workshop, even one that is stored in there", async () => {
+  student.write(`.workshop/kept/04-the-log/yesterday/${index}`, "// from yesterday\n")
   student.write(index, "// today\n")
   const printed = await student.succeeds("reset 4 --yes")
 
@@ -92,7 +92,7 @@ test("a copy survives the deletion of .workshop, even one that release 6 has mad
   await restore(printed)
   expect(student.read(index)).toBe("// today\n")
   await student.succeeds("reset 4 --restore yesterday")
-  expect(student.read(index)).toBe("// by release 6\n")
+  expect(student.read(index)).toBe("// from yesterday\n")
 })
 
 test("reset brings back a project whose folder was deleted", async () => {

@@ -8,6 +8,7 @@ import { readSpec } from "../../../../course/spec.ts"
 import { electionStage, parseStage, systemStage, type Stage } from "../../../../course/stages.ts"
 import { codeSourceFor, findSubject } from "../../../../test-runner/compile/code-source.ts"
 import { whatIsNext } from "../../../../test-runner/run/outcome.ts"
+import { feedback } from "../../../../test-runner/run/purpose.ts"
 import { SuiteRunner } from "../../../../test-runner/run/suite-runner.ts"
 import type { TestInfo } from "../../../../test-runner/suite/protocol.ts"
 import { writeUpToExperiment } from "../../../docs/students.ts"
@@ -28,7 +29,7 @@ async function runUpTo(stage: Stage, ruleNumber: number) {
 
   const tests = await runner.test(stage, codeSourceFor(findSubject(clone.path, stage), stage, "reference"), {
     select: (all) => all.filter((each) => isOnTheWay(each) && lessonStepOf(spec, each) <= rule.lessonStep),
-    skipsLaterSteps: true,
+    purpose: { ...feedback, skipsLaterSteps: true },
     config: { thoroughness: 0.1 },
   })
   return { next: whatIsNext({ stage, subject: "mine", tests }, [], []) }
