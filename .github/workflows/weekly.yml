@@ -22,6 +22,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 0 # one test checks out the last release
       - uses: actions/setup-node@v7
         with:
           node-version: 20 # `.ci/run` runs the suites' optional tests only on the newest Node

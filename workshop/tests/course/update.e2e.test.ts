@@ -13,6 +13,7 @@ import { recordSkeletons } from "../../teach/skeletons/write-record.ts"
 import { root } from "../../lib/root.ts"
 import { addLanguageSupport } from "../../test-runner/progress/language.ts"
 import { SharedClone, Repository } from "../helpers/clone.ts"
+import { linkPackages } from "../helpers/copy-course.ts"
 import { wordsOf } from "../docs/shell.ts"
 
 const tempFolder = mkdtempSync(join(tmpdir(), "workshop-class-"))
@@ -64,6 +65,7 @@ function commitAll(path: string): void {
 
 function cloneOf(from: string, name: string): Repository {
   git(tempFolder, ["clone", "--quiet", "--branch", "main", from, name])
+  linkPackages(join(tempFolder, name))
   return new Repository(join(tempFolder, name))
 }
 

@@ -17,12 +17,6 @@ export const hangTimeoutMs = 600_000
 
 /** A repository in which a test runs commands. It has its own projects and saved results. */
 export class Repository extends Workspace {
-  /** @param path  the repository's folder. Our packages are linked into it */
-  constructor(path: string) {
-    super(path)
-    linkPackages(path)
-  }
-
   workshop(...args: readonly string[]): Promise<CommandResult> {
     return runToEnd(this.start(...args))
   }
@@ -102,6 +96,7 @@ export class SharedClone extends Repository {
   constructor(name = "C# (raft) 100%") {
     const path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`))
     copyCourse(path)
+    linkPackages(path)
 
     super(path)
     this.restoreSkeletons()

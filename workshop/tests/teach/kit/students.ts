@@ -2,6 +2,7 @@
 import { cpSync, mkdtempSync } from "node:fs"
 import { basename } from "node:path"
 import { Repository } from "../../helpers/clone.ts"
+import { linkPackages } from "../../helpers/copy-course.ts"
 
 /** Returns a function that makes a new copy beside the kit. The command is bundled only once for all of them. */
 export async function studentsOf(kit: string): Promise<() => Repository> {
@@ -11,6 +12,7 @@ export async function studentsOf(kit: string): Promise<() => Repository> {
 
     // The cached bundle stays valid only if its sources keep their times.
     cpSync(original, path, { recursive: true, preserveTimestamps: true, filter })
+    linkPackages(path)
     return new Repository(path)
   }
 
