@@ -32,8 +32,9 @@ export function describeVerdict(cluster: Cluster): string {
   const { verdict } = cluster
   if (typeof verdict === "string") return verdict
   if (verdict.kind === "violation") return `${verdict.property}: ${withOwners(verdict.what, cluster)}`
-  if (verdict.kind === "unsafe")
+  if (verdict.kind === "unsafe") {
     return `unsafe, since it fails test ${verdict.test}. ${safetyConsequences[verdict.test]}`
+  }
 
   const tried = `${count(verdict.schedules, "schedule")} of ${count(cluster.owners.length, "server")}`
   const tooLittle = tooLittleIn(verdict)

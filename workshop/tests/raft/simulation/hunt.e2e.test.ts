@@ -19,7 +19,7 @@ import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { mixturesOf, raftMutants } from "../../../test-runner/bundle/load-mutants.ts"
 import { writeExampleNemesis } from "../../docs/students.ts"
 import { LightClone } from "../../helpers/clone.ts"
-import { expectFailure, expectSuccess, runInProcess } from "../../helpers/run-here.ts"
+import { expectFailure, runInProcess } from "../../helpers/run-here.ts"
 
 const correct = await loadRaft(referenceSource)
 const hunting = await loadHunting(correct)
