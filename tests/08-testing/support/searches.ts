@@ -83,7 +83,7 @@ export function assertFindsBug(
   if (!searched.found) {
     const command = `npx workshop search --tools reference --bug ${id} --servers ${servers}`
     const how = `it is not found in ${count(searched.schedules, "schedule")} on ${servers} servers`
-    failToFind(id, how, `To see what a schedule must do to find it:\n${command}`)
+    failToFind(id, how, `To see a schedule that finds it, run ${command}`)
   }
 
   assertGenuine(searched.found, options, `planted bug: ${id}\n${formatOptions(options)}`)

@@ -105,6 +105,7 @@ function plainPartsOf(failure: Failure): Partial<Failure> {
     faultyParts,
     isCutShort,
     isGenerated,
+    isMissedBug,
     hasRun,
     location,
     thrownAt,
@@ -116,6 +117,7 @@ function plainPartsOf(failure: Failure): Partial<Failure> {
   if (Array.isArray(rules)) parts.push(["rules", numbersIn(rules)])
   if (isCutShort === true) parts.push(["isCutShort", true])
   if (isGenerated === true) parts.push(["isGenerated", true])
+  if (isMissedBug === true) parts.push(["isMissedBug", true])
   if (hasRun === true) parts.push(["hasRun", true])
   if (location) parts.push(["location", plainLocation(location)])
   if (thrownAt) parts.push(["thrownAt", plainLocation(thrownAt)])

@@ -54,6 +54,7 @@ test.concurrent.each(mistakes)("$id: $description", async ({ id, description, ed
   const report = [failure?.summary, ...details].join("\n")
 
   for (const part of description.split("…")) expect(report).toContain(part)
+  expect(failure?.isMissedBug === true).toBe(description.includes("misses the planted bug"))
 
   // The report for a failed call includes either the call itself or the events leading up to it.
   if (description.startsWith("`")) expect(failure?.scenario ?? failure?.event).toEqual(expect.any(String))
