@@ -15,6 +15,7 @@ const keptPackages = [
   "eslint",
   "fast-check",
   "markdown-it",
+  "nanotar",
   "picocolors",
   "preact",
   "preact-render-to-string",

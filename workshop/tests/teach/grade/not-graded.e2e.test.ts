@@ -130,7 +130,7 @@ describe.skipIf(process.platform === "win32")("grading", () => {
 
   test("a test that throws on the reference solution too gives no result", async () => {
     const test = `import { test, group } from "#suite"
-      group("4p", "Own", () => test("4p.1", [1], "x", () => { throw new Error("the disk is full") }))`
+      group("4p", "Own", () => test("4p.1", "x", { rules: [1] }, () => { throw new Error("the disk is full") }))`
     const grader = makeGrader({ private: openPrivate(makeFolder({ "tests/04-the-log/own.test.ts": test })) })
 
     const graded = grader.grade(stage, submissionThatRuns(""), onlyTests("4p.1"))

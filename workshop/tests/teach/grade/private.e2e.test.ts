@@ -106,7 +106,7 @@ describe("tests and bugs in a course folder", () => {
 
   test("an added test must have a unique id and refer to an existing rule", async () => {
     const test = (id: string, rule: number) =>
-      `import { test, group, same } from "#suite"\ngroup("4p", "Own", () => { test("${id}", [${rule}], "x", () => { same(1, 1, "x") }) })`
+      `import { assertEqual, group, test } from "#suite"\ngroup("4p", "Own", () => { test("${id}", "x", { rules: [${rule}] }, () => { assertEqual(1, 1, "x") }) })`
 
     const list = (text: string) => testsOf("4", { "tests/04-the-log/a-reading.test.ts": text })
 

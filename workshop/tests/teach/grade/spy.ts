@@ -4,12 +4,12 @@ import { correctLog } from "./uploads.ts"
 
 export const secretSeeds = "seeds: 271828\n"
 
-export const secretTests = `import { test, group, same } from "#suite"
+export const secretTests = `import { assertEqual, group, test } from "#suite"
 import { logOf } from "#tests/04-the-log/support/logs.ts"
 import { project } from "#tests/04-the-log/support/project.ts"
-group("4p", "SECRET group", () => test("4p.1", [1], "SECRET title", () => {
+group("4p", "SECRET group", () => test("4p.1", "SECRET title", { rules: [1] }, () => {
   const log = { ...logOf(), entries: [{ term: 1, command: "SECRET command" }] }
-  same(project.lastIndex(log), 1, "SECRET scenario")
+  assertEqual(project.lastIndex(log), 1, "SECRET scenario")
 }))`
 
 const spyFunction = `const seen = new Set()

@@ -167,7 +167,7 @@ const privateWord = "onlyfortheinstructor"
 /** Gives an instructor's repository a private folder, a class's files, and work of their own. */
 export function addPrivateFiles(instructor: Repository): void {
   const test = `import { test, group } from "#suite"
-    group("4p", "Own", () => test("4p.1", [1], "${privateWord}", () => undefined))`
+    group("4p", "Own", () => test("4p.1", "${privateWord}", { rules: [1] }, () => undefined))`
   const questions = { explanations: [{ text: privateWord, rubric: ["a", "b", "c"] }] }
   const code = `export const note = "${privateWord}"\n`
   const page = `# ${privateWord}\n`

@@ -115,9 +115,9 @@ test.each(outsidePaths)("a submission learns nothing about a private file throug
 test("a submission cannot change a global that is keyed by a symbol, where libraries keep their state", async () => {
   const library = 'globalThis[Symbol.for("a library")]'
   const folder = makeFolder({
-    "a.test.ts": `import { test, group, same } from "#suite"
+    "a.test.ts": `import { assertEqual, group, test } from "#suite"
       ${library} = { accepts: false }
-      group("4p", "Own", () => test("4p.1", [1], "x", () => same(${library}.accepts, true, "x")))`,
+      group("4p", "Own", () => test("4p.1", "x", { rules: [1] }, () => assertEqual(${library}.accepts, true, "x")))`,
   })
   const attack = `try { ${library}.accepts = true } catch {}\ntry { ${library} = { accepts: true } } catch {}`
 
