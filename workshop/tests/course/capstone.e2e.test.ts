@@ -9,7 +9,6 @@ import { freePort } from "../../lib/ports.ts"
 import { root } from "../../lib/root.ts"
 import { readSubmission } from "../../teach/grade/collect/read-submission.ts"
 import { childEnvironment, Clone, Terminal } from "../helpers/clone.ts"
-import { Exported } from "../helpers/exported.ts"
 import { commit } from "../helpers/own-servers.ts"
 
 const clone = new Clone()
@@ -35,16 +34,13 @@ test("a milestone tests the adapter in the capstone's folder", async () => {
   await clone.expectFailure("search --milestone 3 --schedules 1", /✔ Every server commits.* too few/)
 })
 
-test("reset and export keep the files, and grade does not read them", async () => {
+test("reset keeps the files, and grade does not read them", async () => {
   writeAnswer()
   clone.solve("04-the-log")
   clone.solve("07-leader-election")
   await clone.expectSuccess("reset 7 --yes", "has been reset")
 
-  const exported = new Exported()
-  await clone.expectSuccess(`export ${exported.path}`, "Exported")
-  for (const [name, text] of Object.entries(answer)) expect(exported.read(`${capstone.folder}/${name}`)).toBe(text)
-  expect(exported.read("README.md")).toMatch(/No provided test runs .*projects\/my-raft/)
+  for (const [name, text] of Object.entries(answer)) expect(clone.read(`${capstone.folder}/${name}`)).toBe(text)
 
   const graded = [...readSubmission({ folder: clone.path }, [parseStage("4")]).files.keys()]
   expect(graded).toContain("projects/04-the-log/index.ts")

@@ -9,7 +9,7 @@ import { feedback } from "../../../test-runner/run/purpose.ts"
 import type { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
 import { inRunningOrder } from "../../../test-runner/test-session.ts"
 import type { Bug } from "../../../test-runner/suite/mutants.ts"
-import type { TestInfo } from "../../../test-runner/suite/protocol.ts"
+import type { TestConfig, TestInfo } from "../../../test-runner/suite/protocol.ts"
 import { leadsTo, showsEditedFunction } from "./functions.ts"
 import type { PlantedWork } from "./planted-work.ts"
 import type { Location } from "../../../lib/location.ts"
@@ -60,17 +60,19 @@ export async function runAsStudent(
   stage: Stage,
   work: Pick<PlantedWork, "subject">,
   isSelected: (test: TestInfo) => boolean,
+  config: Partial<TestConfig> = {},
 ): Promise<SuiteOutcome> {
   const source = codeSourceFor(work.subject, stage, "reference")
   const tests = await runner.test(stage, source, {
     select: (all) => inRunningOrder(stage, all.filter(isSelected)),
     sourceMaps: true,
+    config,
     purpose: { ...feedback, skipsLaterSteps: true },
   })
 
   const outcome = { stage, subject: "mine", tests }
   const shown = nextToFix(outcome)
-  return shown ? await examineFailure(shown, { runner, source, outcome }) : outcome
+  return shown ? await examineFailure(shown, { runner, source, outcome, config }) : outcome
 }
 
 /** @returns `undefined` if no test has failed */

@@ -19,6 +19,9 @@ import { editedStudentFiles, solutionWithBug } from "../../helpers/student-work.
 const runner = new SuiteRunner({ reuse: true })
 afterAll(() => runner.close())
 
+/** Some of the mistakes are infinite loops. The limit is on CPU time, so a busy machine does not reach it. */
+const config = { timeLimits: { computing: 800, waiting: 4000 } }
+
 /**
  * Runs some groups or tests on a project with one mistake.
  * @param mistake  an edit of the student's work, or the name of a planted bug
@@ -30,7 +33,7 @@ async function failureOf(selection: readonly string[], mistake: Edit | string) {
   const subject = subjectFromFiles("mine", stage, sources)
 
   const isSelected = (each: TestInfo) => selection.includes(each.id) || selection.includes(groupOf(each))
-  const outcome = await runAsStudent(runner, stage, { subject }, isSelected)
+  const outcome = await runAsStudent(runner, stage, { subject }, isSelected, config)
   const first = nextToFix(outcome) ?? expect.fail("no test has failed")
 
   const { file, line } = locationToFix(outcome, first, subject.sourceRoot)

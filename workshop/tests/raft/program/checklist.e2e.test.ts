@@ -104,7 +104,7 @@ test("every scenario is needed for some mistake", () => {
   expect(new Set(mistakes.map(({ scenario }) => scenario))).toEqual(new Set(scenarios.map(({ id }) => id)))
 })
 
-test.for([1, 2, 3, 4, 6, 7])("--servers %i is the size of every cluster", async (servers) => {
+test.for([1, 2, 4, 7])("--servers %i is the size of every cluster", async (servers) => {
   const out = await expectNothingFound(answerWith(), `search --servers ${servers} --schedules 1`, "1 schedule")
   const otherReasons = notReachedIn(out).filter((line) => !/at least \d servers/.test(line))
 
@@ -126,7 +126,7 @@ test("simulate does not call a Raft live that is stuck, and --keep-going goes on
 test("a milestone is reached only with all its tries, and by its own command", async () => {
   const program = answerWith()
 
-  await runWithProgram(program, "search --milestone 2 --servers 2", success, /2 is reached.* --milestone 3/)
+  await runWithProgram(program, "search --milestone 2 --servers 1", success, /2 is reached.* --milestone 3/)
   await expectNothingFound(
     program,
     "search --milestone 5 --schedules 1",

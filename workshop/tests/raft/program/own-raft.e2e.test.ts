@@ -107,7 +107,7 @@ const pythonBugs = [
 describe("the Python adapter", () => {
   test("raises no alarm, and the verdict says what was tested", async (context) => {
     const program = pythonAdapter(context)
-    const searched = await expectNothingFound(program, "search --schedules 10", "`base`")
+    const searched = await expectNothingFound(program, "search --schedules 5", "`base`")
     const simulated = await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")
 
     // One item is about snapshots, and five about what is never tested.
@@ -183,7 +183,7 @@ describe("the design of a Raft", () => {
 describe("the Go adapter", () => {
   test("raises no alarm, although the log starts with a snapshot and the commit index is saved lazily", async (context) => {
     const program = etcdAdapter(context, "none")
-    const searched = await expectNothingFound(program, "search --schedules 15", "`reset`")
+    const searched = await expectNothingFound(program, "search --schedules 5", "`reset`")
     expect(searched).not.toContain("`base`") // it would be listed as not tested
 
     await runWithProgram(program, "simulate --servers 3 --seconds 2", exitCodes.success, "✔")

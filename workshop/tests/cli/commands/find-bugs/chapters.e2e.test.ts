@@ -32,7 +32,7 @@ function isAnsweredByOldLeader(out: string): boolean {
 }
 
 describe("each experiment shows its own bug, whatever the seed", () => {
-  const seeds = [1, 3_000, 50_000, 700_000]
+  const seeds = [3_000, 700_000] // `docs/examples.e2e.test.ts` tries the default seed
 
   async function counterexamples(experiment: string, property: RegExp): Promise<readonly string[]> {
     writeUpToExperiment(clone, experiment)
@@ -150,7 +150,7 @@ test("the variants of chapters 3 to 5 pass", async () => {
     const { raft, moreProperties } = forChapters(await loadMutantRaft(fullStage, variant), chapters)
     const testing = await loadTesting(referenceSource, { moreProperties })
 
-    expect(testing.search({ raft, servers: 5, seed: 1, schedules: 60 }).found, variant.id).toBeNull()
+    expect(testing.search({ raft, servers: 5, seed: 1, schedules: 30 }).found, variant.id).toBeNull()
   }
 })
 

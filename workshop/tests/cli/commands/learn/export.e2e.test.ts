@@ -1,21 +1,25 @@
 import { existsSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
+import { capstone } from "../../../../course/capstone.ts"
 import { readSkeletons } from "../../../../course/skeletons.ts"
+import { stages } from "../../../../course/stages.ts"
 import { writeFiles } from "../../../../lib/files.ts"
 import { freePort } from "../../../../lib/ports.ts"
 import { root } from "../../../../lib/root.ts"
+import { findBug } from "../../../../raft/loader/changed-rafts.ts"
 import { applyEdits } from "../../../../test-runner/suite/mutants.ts"
 import { writeUpToExperiment } from "../../../docs/students.ts"
 import { LightClone, Terminal, runToEnd } from "../../../helpers/clone.ts"
 import { Exported } from "../../../helpers/exported.ts"
-import { studentProjectFiles } from "../../../helpers/student-work.ts"
+import { solutionWithBug, studentProjectFiles } from "../../../helpers/student-work.ts"
 import { combineStyles } from "../../../test-runner/styles.ts"
 
 const clone = new LightClone()
 const skeletons = readSkeletons()
 const work = [...studentProjectFiles()].filter(([path, text]) => text !== skeletons[path])
 const raftOnly = work.filter(([path]) => /^projects\/0[4-7]/.test(path))
+const capstoneWork = "export const myOwnRaft = true\n"
 const noted = "projects/01-kv-server/optional/resp.ts"
 
 /** This takes a tenth of the time of the export's own `npm run typecheck`, which the first test runs. */
@@ -28,12 +32,14 @@ import { toRequest } from "./machine.ts"
 test("a session opens", () => expect(toRequest({ name: "SESSION", args: ["OPEN"] })).toEqual({ type: "open" }))
 `
 
-test("a student's whole work is exported as they wrote it, has correct types, and passes its tests", async () => {
+test("a student's whole work is exported as they wrote it, has correct types, and its tests are fair and sharp", async () => {
   writeFiles(clone.path, work)
   clone.write("projects/10-the-system/machine.test.ts", testOfFallback)
+  clone.write(capstone.adapter, capstoneWork)
   const exported = new Exported()
 
   await clone.expectSuccess(`export ${exported.path}`, "--project 11")
+  expect(exported.read(capstone.adapter)).toBe(capstoneWork)
 
   const stubImport = /^import \{ notImplemented .*\n/m
   const rewritten = work.filter(([path, text]) => exported.read(path) !== text.replace(stubImport, ""))
@@ -48,6 +54,7 @@ test("a student's whole work is exported as they wrote it, has correct types, an
   expect(readme).toMatch(/\| \[kv\.ts\][^|]* \| [^|]*\[server\.ts\][^|]* \| [^|]*optional\/resp\.ts/)
   expect(readme).toContain("[my journal](projects/10-the-system/journal.ts)")
   expect(readme).toContain("[my replica](projects/10-the-system/replica.ts)")
+  expect(readme).toMatch(/No provided test runs .*projects\/my-raft/)
   expect(readme).not.toMatch(/\{\{|\[the course's (log|engine)/)
   const linkedFiles = readme.match(/(?<=\]\()[\w/.-]+\.\w+(?=\))/g) ?? expect.fail()
   expect(exported.files()).toEqual(expect.arrayContaining(linkedFiles))
@@ -56,15 +63,17 @@ test("a student's whole work is exported as they wrote it, has correct types, an
   await exported.expectSuccess("npm run typecheck")
   expect(await exported.expectSuccess("npm test")).toMatch(/Test Files +5 passed \(5\)/)
   await exported.expectSuccess("npm run simulate -- --seed 1 --runs 1")
+
+  await expectBrokenRaftFound(exported)
 })
 
-test("an export's tests find a commit without a majority, even if the student's own properties find nothing", async () => {
-  writeFiles(clone.path, work)
-  clone.write("projects/08-testing/properties.ts", "export const properties = []\nexport const inspect = () => null\n")
-  clone.plant("commit-self-only")
-  const exported = new Exported()
-  await clone.expectSuccess(`export ${exported.path}`, "npm")
-  exported.install()
+/** The tests must find a commit without a majority, even if the student's own properties find nothing. */
+async function expectBrokenRaftFound(exported: Exported): Promise<void> {
+  const noProperties = "export const properties = []\nexport const inspect = () => null\n"
+  writeFiles(exported.path, [
+    ["projects/08-testing/properties.ts", noProperties],
+    ...solutionWithBug("commit-self-only"),
+  ])
 
   const report = await exported.expectFailure("npm test")
   const [counterexample = "", repeat = ""] = /Leader Completeness[^]* npx (.*)/.exec(report) ?? expect.fail(report)
@@ -77,30 +86,19 @@ test("an export's tests find a commit without a majority, even if the student's 
   const idle = "export const step = (state) => ({ state, effects: [], because: [] })"
   writeFiles(exported.path, [["projects/07-leader-election/index.ts", idle]])
   expect(await exported.expectFailure("npm run fuzz -- --seed 1 --runs 1000")).toContain("a leader is elected")
-})
-
-async function expectChapterBugFound(evidence: string): Promise<void> {
-  const exported = new Exported()
-  await clone.expectSuccess(`export ${exported.path} --project 11`, "npm")
-  exported.install()
-
-  expect(await exported.expectFailure("npm test")).toContain(evidence)
 }
-
-test("with project 11's servers, the tests find a stale read", async () => {
-  clone.plant("read-no-quorum")
-
-  await expectChapterBugFound("Fresh Reads")
-})
 
 test("with project 11's servers, the tests find a snapshot that discards a follower's later entries", async () => {
   writeUpToExperiment(clone, "11/keep-the-log")
   clone.edit("projects/11-the-rest-of-raft/snapshots.ts", "=== lastIncludedTerm ?", "=== -1 ?")
+  const exported = new Exported()
+  await clone.expectSuccess(`export ${exported.path} --project 11`, "npm")
+  exported.install()
 
-  await expectChapterBugFound("installs the snapshot")
+  expect(await exported.expectFailure("npm test")).toContain("installs the snapshot")
 })
 
-test("an export's tests find lost writes, lost votes and commands that count twice in a student's project 10", async () => {
+test("an export's tests find lost writes, lost votes, commands that count twice, and stale reads", async () => {
   writeFiles(clone.path, work)
   const exported = new Exported()
   await clone.expectSuccess(`export ${exported.path} --project 11`, "npm")
@@ -123,6 +121,11 @@ test("an export's tests find lost writes, lost votes and commands that count twi
   expect(report).toMatch(/× .* a retry counts once and gets its first reply/)
 
   await exported.expectSuccess("vitest run power-failure/storage")
+
+  for (const { file, find, replace } of findBug("read-no-quorum", stages).bug.edits) {
+    edit(`projects/11-the-rest-of-raft/${file}`, find, replace)
+  }
+  expect(await exported.expectFailure("npm test")).toContain("Fresh Reads")
 })
 
 /** Begins an optional function of project 10 in an unusual style, and writes notes into two other files. */
