@@ -94,8 +94,9 @@ function PracticeQuestion({ question, number, answers, rafts }: PracticeQuestion
     const answer = answers[field] ?? ""
     const label = `Answer to ${field}`
     if (question.kind === "changes") return <Choice field={field} answer={answer} label={label} />
-    if (lines === 1)
+    if (lines === 1) {
       return <input name={field} value={answer} aria-label={label} autocomplete="off" enterkeyhint="next" />
+    }
 
     // A browser drops a line break at the start of a <textarea>. It gets one to drop, so that the answer keeps its own.
     const placeholder = question.kind === "break" ? exampleMoves : undefined

@@ -1,64 +1,27 @@
 /**
- * Tests the lab in a browser. Starting `workshop lab` takes seconds, so the tests that need no student's code visit the
- * built site. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/notation.ts`.
+ * Tests `workshop lab` in a browser. Starting it takes seconds, so the tests that need no student's code are in
+ * `static-page.e2e.test.ts`. Actions such as `t1` and `V12` are explained in `workshop/raft/scenes/notation.ts`.
  */
 import { readFileSync, renameSync } from "node:fs"
 import { join } from "node:path"
-import type { Browser, BrowserContextOptions, Page } from "playwright-core"
-import { afterAll, beforeAll, expect, onTestFinished } from "vitest"
+import type { Page } from "playwright-core"
+import { expect } from "vitest"
 import { raftStages } from "../../course/stages.ts"
-import type { Files } from "../../lib/files.ts"
 import { root } from "../../lib/root.ts"
 import { fromLink } from "../../raft/scenes/scene.ts"
-import { staticLabFiles } from "../../lab/lab-files.ts"
-import {
-  accessibilityProblems,
-  hasBrowser,
-  browserTest,
-  laptop,
-  launchBrowser,
-  openFile,
-  outOfSightScript,
-  phone,
-  smallControlsScript,
-} from "../helpers/browser.ts"
-import { Clone, hangTimeoutMs, Terminal } from "../helpers/clone.ts"
+import { accessibilityProblems, browserTest } from "../helpers/browser.ts"
+import { Clone, Terminal } from "../helpers/clone.ts"
 import { isInstalled } from "../helpers/fixtures.ts"
 import { studentFile } from "../helpers/student-work.ts"
 import { replaced } from "../helpers/text.ts"
-import { weeklyIf } from "../helpers/weekly.ts"
 import { answerWith, followersNeverCommit } from "../raft/program/designs.ts"
+import { card, currentStep, idle, press, useBrowser, verdict, waitForText } from "./lab-page.ts"
 
 const clone = new Clone()
 const election = "projects/07-leader-election/index.ts"
 const replication = "projects/05-log-replication/index.ts"
 const commitment = "projects/06-consensus/commitment.ts"
-let site: Files
-let browser: Browser
-
-beforeAll(async () => {
-  if (!hasBrowser) return
-
-  site = await staticLabFiles()
-  browser = await launchBrowser()
-})
-
-afterAll(async () => {
-  if (hasBrowser) await browser.close()
-})
-
-/** Opens a page until the test ends. By default the reader prefers reduced motion, so that playing takes no time. */
-async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
-  const opened = await browser.newPage({ viewport: laptop, reducedMotion: "reduce", ...options })
-  onTestFinished(() => opened.close())
-  opened.setDefaultTimeout(hangTimeoutMs)
-  opened.on("pageerror", (error) => expect.soft(error).toBeUndefined())
-  await opened.goto(address)
-  return opened
-}
-
-const openOnSite = (hash: string, options: BrowserContextOptions = {}): Promise<Page> =>
-  openFile(browser, site, `lab/index.html${hash}`, { viewport: laptop, ...options })
+const { open, openOnSite } = useBrowser()
 
 /** Gives the student correct projects 4 to 7, with a planted bug if one is named. */
 function writeRaft(bug?: string): void {
@@ -92,25 +55,6 @@ function startLab(...options: readonly string[]): Promise<string> {
   const terminal = new Terminal(clone.start("lab", "--no-open", ...options))
   return terminal.waitFor(/(http:\S+)\s/)
 }
-
-const waitForText = (page: Page, text: string | RegExp): Promise<void> =>
-  page.getByText(text).filter({ visible: true }).first().waitFor()
-
-const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true })
-const press = (page: Page, name: string | RegExp): Promise<void> => button(page, name).press("Enter")
-
-const currentStep = (page: Page, text: string | RegExp): Promise<void> =>
-  page.locator(".current", { hasText: text }).waitFor()
-
-const verdict = (page: Page, text: string | RegExp): Promise<void> =>
-  page.locator("#verdict", { hasText: text }).waitFor()
-
-/** Waits until the cluster has run as far as it will. */
-const idle = (page: Page): Promise<void> => page.locator("[data-playback=idle]").waitFor()
-
-/** Waits for a card of the verdict that has this colour. */
-const card = (page: Page, tone: "good" | "bad" | "doubtful", text: string | RegExp): Promise<void> =>
-  page.locator(`.verdict-card.${tone}`, { hasText: text }).first().waitFor()
 
 browserTest(
   "a student studies a counterexample, and after each save the lab says whether the fix has worked",
@@ -250,77 +194,6 @@ browserTest("a student's Raft commits without a click, fails over after one, and
   await scenePage.locator("#problem", { hasText: "The server has stopped" }).waitFor()
 })
 
-browserTest("free play outlasts a double click, a note, and a visit to a scene", async () => {
-  const page = await openOnSite("")
-  await idle(page)
-
-  await button(page, "Stop n1").dblclick()
-  await verdict(page, "2 of 4")
-  await idle(page)
-  await page.keyboard.press("Space")
-  await idle(page)
-  await button(page, "Start n1").waitFor()
-
-  page.once("dialog", (dialog) => void dialog.accept("n2 leads now"))
-  await press(page, "More")
-  await press(page, /^Write a note/)
-  await currentStep(page, "n2 leads now")
-  await button(page, "Start n1").waitFor()
-
-  await page.locator("#open-scenes").click()
-  await page.getByRole("link", { name: "From three servers to five" }).click()
-  await verdict(page, "Scene")
-  await page.goBack()
-  await verdict(page, "2 of 4")
-  await currentStep(page, "n2 leads now")
-})
-
-browserTest("on a phone, a finger can tell Stop from Partition, and sideways all servers are in sight", async () => {
-  const page = await openOnSite("", { viewport: phone })
-  await idle(page)
-
-  const stop = (await button(page, "Stop n1").boundingBox()) ?? expect.fail()
-  const partition = (await button(page, "Partition n1").boundingBox()) ?? expect.fail()
-  expect(Math.min(stop.height, stop.width)).toBeGreaterThanOrEqual(40)
-  expect(partition.x - stop.x - stop.width).toBeGreaterThanOrEqual(6)
-
-  await page.setViewportSize({ width: phone.height, height: phone.width })
-  const hidden = () => page.evaluate(outOfSightScript("#verdict, .server, #transport button"))
-  await expect.poll(hidden, { timeout: hangTimeoutMs }).toEqual([])
-})
-
-const screens = [
-  { viewport: phone, colorScheme: "dark" },
-  { viewport: laptop, colorScheme: "light" },
-] as const
-
-for (const options of screens) {
-  const title = `at ${options.viewport.width} pixels, five servers go through the four tasks by keyboard, and no control moves`
-
-  browserTest(title, weeklyIf(options.viewport === laptop), async () => {
-    const page = await openOnSite("#servers=5", options)
-    await idle(page)
-
-    const places = () => Promise.all(["#play", "#server-n5"].map((id) => page.locator(id).boundingBox()))
-    const before = await places()
-
-    const moves = ["Stop n1", "Stop n4", "Stop n5", "Write x=2", "Start n1", "Start n4", "Start n5", "Partition n2"]
-    for (const name of [...moves, "Write to n2", "Reconnect n2", "Write x=4"]) {
-      const position = await page.locator(".position span").innerText()
-      await press(page, name)
-      await page.locator(".position span", { hasNotText: position }).waitFor()
-      await idle(page)
-      expect(await places(), name).toEqual(before)
-    }
-
-    await verdict(page, /4 of 4.*Task 4.*x=3/)
-    await page.locator("#raft", { hasText: "Bug:" }).waitFor()
-    expect(await page.evaluate(outOfSightScript("#verdict, .server, #transport button, .current h2"))).toEqual([])
-    expect(await page.evaluate(smallControlsScript)).toEqual([])
-    expect(await accessibilityProblems(page)).toEqual([])
-  })
-}
-
 browserTest("a failing test opens by the command that `test` prints, and is run again after a save", async () => {
   writeRaft("commit-old-term")
   const [, id = ""] = /npx workshop lab (6d\.\d+)/.exec(await clone.expectFailure("test 6d.1", "lab")) ?? []
@@ -331,80 +204,6 @@ browserTest("a failing test opens by the command that `test` prints, and is run 
 
   writeRaft()
   await card(page, "good", id)
-})
-
-browserTest(
-  "Figure 8 asks its questions before it shows the mistake, and a correct Raft takes another course",
-  async () => {
-    const page = await openOnSite("#scene=figure-8")
-
-    for (const text of ["n1 leads term 1", "(a)", "(b)", "(c)", "still be lost?"]) {
-      await press(page, "Play")
-      await currentStep(page, text)
-    }
-    expect(await page.locator("main").innerText()).not.toMatch(/mistake|violation|term 5/)
-
-    await press(page, "Yes")
-    await verdict(page, /n2.* n5\?/)
-    await press(page, "No")
-    await currentStep(page, /Not so.*n2 votes for n5/)
-
-    await press(page, "Play")
-    await verdict(page, /step 39.*step 46/)
-
-    await page.selectOption("#raft", "reference")
-    await card(page, "doubtful", "step 39")
-    await currentStep(page, /copies.*own term/)
-  },
-)
-
-browserTest("a visitor goes from scene to scene, in the theme that they have chosen in the book", async () => {
-  const page = await openOnSite("#scene=figure-7", { viewport: phone, colorScheme: "light" })
-  await page.evaluate('localStorage.setItem("vitepress-theme-appearance", "dark")')
-  await page.reload()
-  await currentStep(page, "Figure 7")
-  expect(await page.evaluate("document.documentElement.style.colorScheme")).toBe("dark")
-
-  // On a phone and in half a window, the note is in sight below seven servers.
-  async function spaceBelowNote(): Promise<number> {
-    const note = (await page.locator(".current .note").boundingBox()) ?? expect.fail()
-    const transport = (await page.locator("#transport").boundingBox()) ?? expect.fail()
-    return transport.y - note.y - note.height
-  }
-
-  for (const viewport of [phone, { width: 688, height: 800 }]) {
-    await page.setViewportSize(viewport)
-    await expect.poll(spaceBelowNote, { timeout: hangTimeoutMs }).toBeGreaterThan(0)
-  }
-
-  await page.setViewportSize(laptop)
-  await page.goto("http://site.example/lab/index.html#scene=stale-read&step=24")
-  await card(page, "bad", /Fresh Reads.*n1.*x=2/)
-  expect(await page.locator(".verdict-card").count(), "no step is blamed").toBe(1)
-
-  await page.locator("#open-scenes").click()
-  await page.getByRole("link", { name: "From three servers to five" }).click()
-  await page.getByRole("heading", { name: "From three servers to five" }).waitFor()
-})
-
-browserTest("readers can act by hand, and predict each reply", async () => {
-  const page = await openOnSite("")
-  await idle(page)
-  await press(page, "More")
-  await page.getByLabel("Ask me first").check()
-  await page.keyboard.press("Escape")
-
-  await page.keyboard.press("Home")
-  await page.keyboard.press("3")
-  expect(await accessibilityProblems(page)).toEqual([])
-  await press(page, "Time out")
-  await press(page, "2 in flight")
-  await press(page, "Deliver: RequestVote from n3 to n2")
-
-  await verdict(page, /n2.* n3\?/)
-  await press(page, "Yes")
-  await currentStep(page, /You were right.*n2 votes for n3/)
-  await waitForText(page, "step 2 of 2")
 })
 
 browserTest(

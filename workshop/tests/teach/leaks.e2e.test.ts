@@ -34,8 +34,9 @@ test("a kit has no file that git does not track, and names them", async () => {
   const kit = join(makeFolder(), "kit")
   const printed = await clone.expectSuccess(`kit ${kit} --without tests --with-reference 4`, "left out")
 
-  for (const path of untracked)
+  for (const path of untracked) {
     expect([path, printed.includes(path), existsSync(join(kit, path))]).toEqual([path, true, false])
+  }
 
   const sealed = filesIn("sealed", kit).map((path) => unseal(readFileSync(join(kit, path))))
   expect(sealed).not.toEqual([])
