@@ -162,12 +162,14 @@ export class Terminal {
   /** The output before and after the last line that was typed. */
   #earlier = ""
   #shown = ""
+  #hasEnded = false
 
   constructor(child: ChildProcess) {
     this.#child = child
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding("utf8").on("data", (text: string) => (this.#shown += text))
     }
+    child.on("close", () => (this.#hasEnded = true))
     onTestFinished(() => this.end())
   }
 
@@ -185,7 +187,10 @@ export class Terminal {
 
   /** Waits for output that matches, and returns the pattern's first group. */
   async waitFor(pattern: RegExp): Promise<string> {
-    await expect.poll(() => this.#shown, { timeout: hangTimeoutMs, interval: 50 }).toMatch(pattern)
+    const isSettled = () => this.#hasEnded || pattern.test(this.#shown)
+    await expect.poll(isSettled, { timeout: hangTimeoutMs, interval: 50 }).toBe(true)
+
+    expect(this.#shown).toMatch(pattern)
     return pattern.exec(this.#shown)?.[1] ?? ""
   }
 
