@@ -335,12 +335,12 @@ browserTest("the front page has its game, and a search that takes questions and 
   await page.locator("a.result .excerpt", { hasText: "current term" }).first().waitFor()
 
   for (const [query, answer] of Object.entries({
-    "where do I download the course": "docs/learn/#install-node-js",
+    "where do I download the course": "docs/learn/#install-nodejs",
     "how do i submit my homework": "in-a-course.html#what-you-hand-in",
     "npm start fails": "docs/learn/#if-the-setup-does-not-work",
     "export grades to Canvas": "docs/teach/",
   })) {
-    expect(await firstResults(query, 2), query).toContain(answer)
+    expect.soft(await firstResults(query, 2), query).toContain(answer)
   }
 
   expect(await firstResults("what happens if two candidates tie", 1)).toContain("#split-vote")
