@@ -74,7 +74,7 @@ async function expectNothingLost(student: Repository, publish: () => Promise<voi
   )
 
   // The saved result may be out of date now, but it must be known.
-  expect((await student.workshop()).out).toMatch(/^[^·] +4 .*\d+\/\d+/m)
+  expect((await student.workshop()).out).toMatch(/ 4 +The log .* done/)
   for (const n of [1, 2, 3, 4, 5]) await student.expectSuccess(`test ${n}`, "")
 
   expect(await askServer(student, 10, "GET greeting")).toContain("hello")

@@ -206,6 +206,7 @@ browserTest("after an interrupted download and with a full storage, bad code get
 
   const notLoading = [
     [withLine("if (log) {"), "}", addedLine],
+    [withLine("console.log(`open)"), "`", addedLine],
     [`import fs from "node:fs"\n${withLine("fs.rmSync()")}`, "node:fs", 1],
     [`for (;;) {}\n${finishedLog}`, new StoppedLoop({ isCertain: true }).message, 1],
   ] as const
