@@ -37,19 +37,23 @@ function cloneOf(address: string): Repository {
   return repository
 }
 
-/** Starts a cluster of one server on a project's stored data, and sends it a command. */
-async function askServer(student: Repository, project: number, command: string, ...more: string[]): Promise<string> {
+/** A cluster of one server, which keeps its addresses and its data from one start to the next. */
+async function makeServer(student: Repository, project: number) {
   const port = await freePort()
   const server = { id: "n1", client: `127.0.0.1:${port}`, raft: `127.0.0.1:${await freePort()}` }
-  const folder = makeFolder({ "one.json": JSON.stringify([server]) })
+  const cluster = join(makeFolder({ "one.json": JSON.stringify([server]) }), "one.json")
+  const options = ["--subject", "reference", "--cluster", cluster, "--id", "n1", "--data", `data/${project}`]
 
-  const options = ["--subject", "reference", "--cluster", join(folder, "one.json"), "--id", "n1", ...more]
-  const terminal = new Terminal(student.start("run", String(project), ...options, "--data", `data/${project}`))
-  await terminal.waitFor(/leader/)
+  async function startAndSend(command: string, ...more: readonly string[]): Promise<string> {
+    const terminal = new Terminal(student.start("run", String(project), ...options, ...more))
+    await terminal.waitFor(/leader/)
 
-  const reply = await student.expectSuccess(`cli -p ${port} ${command}`, "")
-  await terminal.end()
-  return reply
+    const reply = await student.expectSuccess(`cli -p ${port} ${command}`, "")
+    await terminal.end()
+    return reply
+  }
+
+  return { startAndSend }
 }
 
 /** Does some of the course, has the course move on, updates, and looks for everything again. */
@@ -61,8 +65,9 @@ async function expectNothingLost(student: Repository, publish: () => Promise<voi
 
   await student.expectSuccess("test 4", "")
   await student.expectFailure("search --bug vote-twice", "election-safety")
-  await askServer(student, 10, "SET greeting hello", "--new")
-  await askServer(student, 11, "SET greeting hello", "--new")
+
+  const servers = [await makeServer(student, 10), await makeServer(student, 11)]
+  for (const server of servers) await server.startAndSend("SET greeting hello", "--new")
 
   await publish()
   await student.expectSuccess("update", "Your own work is unchanged")
@@ -77,8 +82,7 @@ async function expectNothingLost(student: Repository, publish: () => Promise<voi
   expect((await student.workshop()).out).toMatch(/ 4 +The log .* done/)
   for (const n of [1, 2, 3, 4, 5]) await student.expectSuccess(`test ${n}`, "")
 
-  expect(await askServer(student, 10, "GET greeting")).toContain("hello")
-  expect(await askServer(student, 11, "GET greeting")).toContain("hello")
+  for (const server of servers) expect(await server.startAndSend("GET greeting")).toContain("hello")
 
   const scene = parseScene(student.read(".workshop/scenes/election-safety.json"))
   const { replay } = await loadLabRaft(scene.raft)

@@ -110,7 +110,8 @@ test.each(stages)(
 
     const tests = await runner.test(stage, source, {
       select: (all) => all.filter(({ expensive }) => !expensive),
-      config: { thoroughness: 0.1 }, // the first call of a random run already fails
+      // The first call of a random run already fails, and some odd values keep a test busy until its time is up.
+      config: { thoroughness: 0.1, timeLimits: { computing: 400, waiting: 4000 } },
     })
 
     const stackFrame = /\n\s+at /
