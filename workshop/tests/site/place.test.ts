@@ -96,10 +96,15 @@ describe.each(setups)("in $name", ({ name, launch, viewport, isInstalled }) => {
 
   test("the editor keeps the work and the open counterexample through a reload", options, async () => {
     const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)
+    await editor.waitUntilLoaded()
     expect(await editor.runCommand("Run search")).toContain("Write steps 1 to 4 of project 4 first")
 
     await editor.write(atExperiment("4/replace-the-rest")[logFile] ?? "")
+    await editor.page.getByText("Steps 1 to 4 are done").first().waitFor({ state: "attached" })
     await editor.press("Run again")
+    await editor.page.locator("#output", { hasNotText: "Write steps" }).waitFor()
+    expect(await editor.output()).toMatch(/^✘/)
+
     await editor.press("See it in the lab")
     await editor.frame("The lab").locator(".verdict-card.bad").first().waitFor()
 
