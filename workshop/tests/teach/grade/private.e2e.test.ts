@@ -55,9 +55,12 @@ test("a file that adds no test is an error", async () => {
   await expect(requireUsefulFiles(privateFolder, stage, publicTests)).rejects.toThrow(testFile)
 })
 
-test.skipIf(isWindows)("a private test that the reference fails stops the run before anything is scored", async () => {
+test.skipIf(isWindows).each([
+  ["expects the wrong value", "assertEqual(1, 2, 'a slip')"],
+  ["throws", "throw new Error('a slip')"],
+])("a private test that %s stops the run before anything is scored", async (_, body) => {
   const slip = `import { assertEqual, group, test } from "#suite"
-    group("4p", "Own", () => test("4p.1", "x", { rules: [1] }, () => assertEqual(1, 2, "a slip")))`
+    group("4p", "Own", () => test("4p.1", "x", { rules: [1] }, () => { ${body} }))`
   const course = new CourseFolder("", { [testFile]: slip })
   const source = makeFolder({ "al/index.ts": "// work" })
   const refusal = /extra\.test\.ts.*4p\.1.*a slip/s

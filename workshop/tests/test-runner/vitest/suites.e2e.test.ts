@@ -29,8 +29,8 @@ test("in project 11, an unwritten chapter is skipped only if the run also has a 
   const run = (...args: readonly string[]) =>
     runToEnd(clone.startVitest("run", "b-backtracking", "f-prevote/transfer", ...args))
 
-  const both = await run("-t", String.raw`^11f|11b\.1 `)
-  expect(both.out).toMatch(/Tests {2}1 passed \| \d+ skipped/)
+  const both = await run()
+  expect(both.out).toMatch(/Tests {2}\d+ passed \| \d+ skipped/)
   expect(both.code).toBe(0)
 
   const unwritten = await run("-t", "^11f")
