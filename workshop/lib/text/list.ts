@@ -1,4 +1,10 @@
-// Formats lists in English. Unlike `style.ts`, this file imports nothing from Node, so pages in a browser can use it.
+// Formats counts and lists in English. Unlike `style.ts`, this file imports nothing from Node, so pages in a browser
+// can use it.
+
+/** Formats a number with a noun, as in `1 test` or `2,000 tests`. */
+export function count(n: number, noun: string): string {
+  return `${n.toLocaleString("en-US")} ${noun}${n === 1 ? "" : "s"}`
+}
 
 /** A word, or something that is known by its number, such as a project. */
 type Item = string | { readonly n: number }

@@ -1,7 +1,7 @@
 /** Formats text for the terminal: colours, icons, wrapping and counts. */
 import { stripVTControlCharacters } from "#host/values"
 import { colours, stdout } from "#host/terminal"
-import { formatList } from "./list.ts"
+import { count, formatList } from "./list.ts"
 
 /** The icons have different shapes, so they are also readable without colour. */
 export const icon = {
@@ -63,12 +63,7 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 
 export const formatJson = (value: unknown): string => JSON.stringify(value, null, 2) + "\n"
 
-/** Formats a number with a noun, as in `1 test` or `2,000 tests`. */
-export function count(n: number, noun: string): string {
-  return `${n.toLocaleString("en-US")} ${noun}${n === 1 ? "" : "s"}`
-}
-
-export { formatList }
+export { count, formatList }
 
 /** Lists the first five items and counts the rest, as in `a, b, c, d, e and 3 more`. */
 export function formatSome(all: readonly string[]): string {

@@ -2,6 +2,7 @@
  * Decides whether finding no violation means anything. A tool has three verdicts: a violation, none found, or too
  * little was tested. All tools share this rule for the last, since a cluster that does nothing is perfectly safe.
  */
+import { count } from "../../lib/text/list.ts"
 
 /** The names of two of project 8's `sometimes` properties. Every safety property is about leaders or their entries. */
 export const leaderElected = "a leader is elected"
@@ -39,8 +40,7 @@ export function describeTooLittle({ never, tries }: Tested): string | undefined 
   else if (never.includes(entryCommitted)) gaps.push("no entry was ever committed")
 
   if (tries && isTooFew(tries)) {
-    const { count, unit } = tries
-    gaps.push(`${count} ${count === 1 ? `${unit} is` : `${unit}s are`} too few to mean much`)
+    gaps.push(`${count(tries.count, tries.unit)} ${tries.count === 1 ? "is" : "are"} too few to mean much`)
   }
 
   return gaps.length === 0 ? undefined : gaps.join(", and ")
