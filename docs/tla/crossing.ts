@@ -9,11 +9,12 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as z from "zod"
 import { initial, lights, step } from "#02-traffic-light"
-import { root } from "../../workshop/lib/root.ts"
+import { packageFile } from "../../workshop/lib/package-file.ts"
+import { workRoot } from "../../workshop/lib/roots.ts"
 import { findDifference, type SpecStep } from "./find-difference.ts"
 import { messageOf } from "../../workshop/lib/text/style.ts"
 
-const quint = join(root, "node_modules/@informalsystems/quint/dist/src/cli.js")
+const quint = packageFile("@informalsystems/quint/dist/src/cli.js")
 
 const direction = z.enum(["NS", "EW"])
 const colour = z.enum(["green", "yellow", "red"])
@@ -45,7 +46,7 @@ function randomRuns(): readonly (readonly SpecStep[])[] {
     const size = ["--n-traces=50", "--max-samples=50", "--max-steps=150", "--seed=1"]
     const output = ["--mbt", `--out-itf=${join(folder, "{seq}.json")}`, "--verbosity=0"]
     const args = ["run", "docs/tla/TrafficLight.qnt", "--backend=typescript", ...size, ...output]
-    execFileSync(process.execPath, [quint, ...args], { cwd: root, stdio: "inherit" })
+    execFileSync(process.execPath, [quint, ...args], { cwd: workRoot, stdio: "inherit" })
     return readdirSync(folder).map((file) => readRun(join(folder, file)))
   } finally {
     rmSync(folder, { recursive: true })

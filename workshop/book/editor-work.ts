@@ -9,7 +9,7 @@ import { writeAtomically } from "#host/files"
 import { backupsFolder, backupTime } from "../course/backups.ts"
 import { asShipped, isEditable } from "../course/editor-projects.ts"
 import { writeFiles } from "../lib/files.ts"
-import { root } from "../lib/root.ts"
+import { workRoot } from "../lib/roots.ts"
 
 /** A file in the editor. `changedAt` is in milliseconds since 1970, or 0 if it is not known. */
 const item = z.object({ text: z.string(), changedAt: z.number() })
@@ -61,5 +61,5 @@ function backUp(path: string, { text }: WorkItem): string | undefined {
 
   const copy = join(folder, backupTime())
   writeFiles(copy, [[path, text]])
-  return relative(root, join(copy, path))
+  return relative(workRoot, join(copy, path))
 }

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path/posix"
 import { unescape } from "node:querystring"
 import { filesIn } from "../lib/files.ts"
-import { root } from "../lib/root.ts"
+import { courseRoot } from "../lib/roots.ts"
 import { parseDocument, type Document } from "./markdown.ts"
 
 /**
@@ -16,7 +16,7 @@ const sourceFolder = "docs/source/"
 export const editorGuide = "docs/learn/browser.md"
 
 /** Returns the repository's Markdown documents. */
-export function documents(base = root): readonly Document[] {
+export function documents(base = courseRoot): readonly Document[] {
   const inFolders = ["docs", "projects", "solutions"].flatMap((folder) => filesIn(folder, base))
 
   return [...readdirSync(base).toSorted(), ...inFolders]

@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { ComponentChildren } from "preact"
 import * as z from "zod"
-import { root } from "../lib/root.ts"
+import { courseRoot } from "../lib/roots.ts"
 import { InlinePicture } from "../web/inline-picture.tsx"
 import { pathToRoot, rewrite } from "./pages.ts"
 import { animationsPathOf, stepsOf, type PictureSource, type PictureAnimation } from "./scene-pictures.ts"
@@ -21,7 +21,7 @@ export interface Placement {
   readonly id: string
 }
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 
 export function Drawing({ path, description }: { readonly path: string; readonly description: string }) {
   return <InlinePicture svg={read(path)} description={description} />

@@ -1,12 +1,14 @@
 /** Finds the URL of this repository, so that the book can link to it and say how to clone it. */
 import { basename } from "node:path/posix"
 import { tryGit } from "../lib/git.ts"
-import { root } from "../lib/root.ts"
+import { courseRoot, isOwnRepository } from "../lib/roots.ts"
 
 /** The repository's web URL, taken from GitHub Actions or git's `origin` remote; `undefined` if there is none. */
 export function repositoryUrl(): string | undefined {
+  if (isOwnRepository) return undefined // git would give the address of the student's repository
+
   const { GITHUB_REPOSITORY: name, GITHUB_SERVER_URL: server = "" } = process.env
-  return toHttpsUrl(name === undefined ? tryGit(root, ["remote", "get-url", "origin"]) : `${server}/${name}`)
+  return toHttpsUrl(name === undefined ? tryGit(courseRoot, ["remote", "get-url", "origin"]) : `${server}/${name}`)
 }
 
 /** The commands that give a visitor a clone; none if the repository's address is not known. */

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as z from "zod"
-import { root } from "../lib/root.ts"
+import { courseRoot } from "../lib/roots.ts"
 import { sceneMenu } from "../raft/scenes/scene-menu.ts"
 
 const details = z.array(z.enum(["terms", "commands", "commit", "names", "messages", "roles"]))
@@ -78,7 +78,7 @@ const sceneWithPictures = z.object({ pictures: z.array(group).default([]) })
 /** @throws Error naming the file and the invalid field */
 export function pictureGroupsOf(scene: string): readonly PictureGroup[] {
   const path = `docs/assets/scenes/${scene}.json`
-  const parsed = sceneWithPictures.safeParse(JSON.parse(readFileSync(join(root, path), "utf8")))
+  const parsed = sceneWithPictures.safeParse(JSON.parse(readFileSync(join(courseRoot, path), "utf8")))
   if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`)
   return parsed.data.pictures
 }

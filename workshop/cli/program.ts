@@ -5,9 +5,10 @@ import { courseTitle } from "../web/navigation.ts"
 import { notWritableCodes, diskFullCodes, hasCode, workshopVersion } from "../lib/files.ts"
 import { Command, CommanderError, Help } from "commander"
 import { moveOlderBackups } from "../course/backups.ts"
+import { requireFittingFiles } from "../course/own-repository/refresh.ts"
 import { isAvailable } from "../course/sealed/kit-commands.ts"
 import { isUnwritten } from "../course/unwritten.ts"
-import { stateFolder } from "../lib/root.ts"
+import { isOwnRepository, stateFolder } from "../lib/roots.ts"
 import { print } from "../lib/text/output.ts"
 import { framesOf, withoutOurFrames } from "../lib/text/stack.ts"
 import { UsageError } from "../lib/usage-error.ts"
@@ -80,6 +81,7 @@ export function createProgram({ addTeachCommands, findInEditor }: Edition, effor
 export async function runProgram(edition: Edition, args: readonly string[], effort = fullEffort): Promise<void> {
   try {
     moveOlderBackups()
+    if (isOwnRepository && !worksWithoutFiles(args)) requireFittingFiles()
 
     if (args.length > 0) {
       await createProgram(edition, effort).parseAsync(withCommand(args), { from: "user" })
@@ -96,6 +98,11 @@ export async function runProgram(edition: Edition, args: readonly string[], effo
     process.exitCode = error instanceof UsageError ? error.exitCode : 1
     process.stderr.write(`workshop: ${describeError(error)}\n`)
   }
+}
+
+/** Whether a command can run before there is a repository, or while its files do not fit the installed course. */
+function worksWithoutFiles(args: readonly string[]): boolean {
+  return ["init", "update", "--version"].includes(args[0] ?? "") || args.includes("--help")
 }
 
 /** `npm start 4` runs `workshop 4`, so a project's number in place of a command means `workshop start 4`. */

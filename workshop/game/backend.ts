@@ -7,7 +7,7 @@ import { join } from "#host/files"
 import { stages } from "../course/stages.ts"
 import type { Files } from "../lib/files.ts"
 import { memoize } from "../lib/memoize.ts"
-import { root } from "../lib/root.ts"
+import { courseRoot } from "../lib/roots.ts"
 import { hasStartedNothing } from "../test-runner/progress/progress.ts"
 import { saveWin, wonLevels } from "../test-runner/progress/saved-results.ts"
 import { changedRafts, raftText } from "../raft/loader/changed-rafts.ts"
@@ -52,7 +52,7 @@ export const gamePage = "play.html"
  * static website it loads the lab's Raft modules.
  */
 export function gameFiles(data: Omit<GameData, "projects">): Promise<Files> {
-  const folder = join(root, "workshop/game/page")
+  const folder = join(courseRoot, "workshop/game/page")
   const description = "A puzzle game. Each level's Raft lacks one rule, and you show what that costs."
   const styles = { stylesheet: "game.css", moreStylesheets: ["wide-screen.css", "front-page.css"] }
   return pageFiles({ name: "game", title: "Break Raft", description, folder, ...styles, htmlFile: gamePage }, {

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { transform } from "esbuild"
 import { kit } from "../course/sealed/kit-info.ts"
 import { inFolder, type Files } from "../lib/files.ts"
-import { root } from "../lib/root.ts"
+import { courseRoot } from "../lib/roots.ts"
 import { changedRafts, raftText, type ChangedRaft } from "../raft/loader/changed-rafts.ts"
 import { bundleEntryText } from "../raft/loader/loader.ts"
 import { courseScenes } from "../raft/scenes/saved-scenes.ts"
@@ -38,7 +38,7 @@ export interface LabData extends SiteData {
 const labPage = {
   title: "The Raft lab",
   description: "Watch a Raft cluster run, stop its servers, and see the reason for every step.",
-  folder: join(root, "workshop/lab/page"),
+  folder: join(courseRoot, "workshop/lab/page"),
   stylesheet: "lab.css",
 }
 

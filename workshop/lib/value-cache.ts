@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { deserialize, serialize } from "node:v8"
 import { sha256, writeAtomically } from "#host/files"
-import { stateFolder } from "./root.ts"
+import { stateFolder } from "./roots.ts"
 
 const checksumLength = 64
 

@@ -4,7 +4,7 @@
  */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { root } from "../lib/root.ts"
+import { courseRoot } from "../lib/roots.ts"
 import { bold, icon, red } from "../lib/text/style.ts"
 
 /** The first three are `npm run tidy`, which would stop at its first failure. */
@@ -40,7 +40,7 @@ interface Result {
 async function run(command: string): Promise<Result> {
   const start = performance.now()
   const env = process.stdout.isTTY ? { ...process.env, FORCE_COLOR: "1" } : process.env
-  const child = spawn(`${command} 2>&1`, { cwd: root, shell: true, env })
+  const child = spawn(`${command} 2>&1`, { cwd: courseRoot, shell: true, env })
   child.stdin.end()
 
   let output = ""

@@ -7,7 +7,7 @@ import { documents } from "../book/pages.ts"
 import { stages, type Stage } from "../course/stages.ts"
 import { filesIn, hashOf, readFiles, readTexts, typeScriptFilesIn } from "../lib/files.ts"
 import { isSame } from "../lib/is-same.ts"
-import { root } from "../lib/root.ts"
+import { courseRoot } from "../lib/roots.ts"
 import { print } from "../lib/text/output.ts"
 import { bold, count, icon } from "../lib/text/style.ts"
 import { UsageError } from "../lib/usage-error.ts"
@@ -69,7 +69,7 @@ function regenerate(): boolean {
   const failed: string[] = []
   for (const [i, { title, command }] of steps.entries()) {
     print(bold(`\nStep ${i + 1} of ${steps.length}: ${title}`))
-    const { status } = spawnSync(command, { cwd: root, shell: true, stdio: "inherit" })
+    const { status } = spawnSync(command, { cwd: courseRoot, shell: true, stdio: "inherit" })
     if (status !== 0) failed.push(`Step ${i + 1} has failed, so this may be out of date: ${title}`)
   }
 

@@ -5,7 +5,7 @@ import { readText } from "#host/files"
 import { isStudentTest } from "../../course/project-files.ts"
 import { isWrittenByStudents, skeletonOf } from "../../course/skeletons.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { formatList } from "../../lib/text/list.ts"
 import { sectionsFor } from "../../lib/text/template.ts"
 import type { Fallback } from "../../test-runner/compile/fallbacks.ts"
@@ -63,7 +63,7 @@ export function formatReadme(files: readonly LinkedFile[], description: Descript
     referenceLines: countLines(files, "reference"),
   }
 
-  const template = sectionsFor(facts, readText(join(root, templateFolder, "README.md.in")))
+  const template = sectionsFor(facts, readText(join(courseRoot, templateFolder, "README.md.in")))
   return template
     .replace(/\{\{(\d+ \w+): ([^}]+)\}\}/g, (_, key: string, noun: string) =>
       formatPart(noun, running.definitions.get(key)),

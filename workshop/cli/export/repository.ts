@@ -4,7 +4,7 @@ import { readBytes, readText } from "#host/files"
 import { manifestSchema, packagesOf, versionsByName } from "../../course/manifest.ts"
 import { folder, stages, systemStage, type Stage } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { checkFiles } from "./checks.ts"
@@ -38,10 +38,10 @@ export function composeRepository(linked: Linked, description: Description): Fil
   return new Map([
     ...linked.files.map((file) => [file.exportedPath, contentsOf(file, description.stage)] as const),
     ["README.md", formatReadme(linked.files, description)],
-    ["LICENSE", licenceScope + readText(join(root, "LICENSE"))],
+    ["LICENSE", licenceScope + readText(join(courseRoot, "LICENSE"))],
     ["package.json", formatJson(manifestFor(linked, description))],
     ["tsconfig.json", formatJson({ compilerOptions })],
-    [".github/workflows/test.yml", readText(join(root, templateFolder, "workflow.yml"))],
+    [".github/workflows/test.yml", readText(join(courseRoot, templateFolder, "workflow.yml"))],
     [".gitignore", "node_modules\n/data\n"],
   ])
 }
@@ -74,7 +74,7 @@ const ourManifest = manifestSchema.extend({ engines: versionsByName })
 const developmentTools = ["@types/node", "typescript", "vitest"]
 
 function manifestFor({ files, packages }: Linked, description: Description): object {
-  const { engines, ...ours } = ourManifest.parse(JSON.parse(readText(join(root, "package.json"))))
+  const { engines, ...ours } = ourManifest.parse(JSON.parse(readText(join(courseRoot, "package.json"))))
   const versions = packagesOf(ours)
 
   const unknown = packages.find((each) => !versions.has(each))

@@ -17,6 +17,7 @@ import { exerciseTestedBy } from "../../course/exercises.ts"
 import { formatOwnServerOffer, isOwnServerDue } from "./own-server.ts"
 import { capstone } from "../../course/capstone.ts"
 import { reviewOf } from "../../course/reviews.ts"
+import { shownPath } from "../../lib/roots.ts"
 
 /** Messages for projects that end with something students can demonstrate. */
 const builtRaft = `${bold("You have built Raft.")} Things to try:
@@ -67,7 +68,7 @@ export function formatCompletion(stage: Stage, optional: TestOutcome | undefined
 /** The line that names a project's guided review, if the student has that file. */
 export function formatReview(stage: Stage): readonly string[] {
   const review = reviewOf(stage)
-  return review === undefined ? [] : [`Review your code with this guide: ${cyan(review)}`]
+  return review === undefined ? [] : [`Review your code with this guide: ${cyan(shownPath(review))}`]
 }
 
 function describeOptional(stage: Stage, test: TestOutcome): string {

@@ -6,7 +6,7 @@ import * as z from "zod"
 import { exists, join, readText } from "#host/files"
 import { kitFile, type Stage, formatProjects } from "../stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 
 const schema = z.object({
   about: z.string(),
@@ -45,7 +45,7 @@ export function parseKit(text: string, file: string): Kit {
 }
 
 /** The kit from which the `workshop` CLI is running; `undefined` in the full repository. */
-export const kit: Kit | undefined = readKit(root)
+export const kit: Kit | undefined = readKit(courseRoot)
 
 /**
  * The paths of a kit's sealed files. `rafts` has the bundled reference Raft, and one for each planted bug and variant.

@@ -2,11 +2,11 @@
 import { exists, join, readBytes, readText } from "#host/files"
 import { memoize } from "../../lib/memoize.ts"
 import { folder, type Stage } from "../stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { kit, sealedPath } from "./kit-info.ts"
 import { unseal } from "./seal.ts"
 
-const unsealed = memoize((stage: Stage) => unseal(readBytes(join(root, sealedPath.reference(stage)))))
+const unsealed = memoize((stage: Stage) => unseal(readBytes(join(courseRoot, sealedPath.reference(stage)))))
 
 /**
  * The text of one of the reference solution's files. In a kit, an unreleased solution is unsealed in memory and never
@@ -19,6 +19,6 @@ export function solutionFile(stage: Stage, file: string): string | undefined {
     return kit.sealed.includes(stage.n) ? unsealed(stage)[file] : undefined
   }
 
-  const path = join(root, folder("solutions", stage), file)
+  const path = join(courseRoot, folder("solutions", stage), file)
   return exists(path) ? readText(path) : undefined
 }

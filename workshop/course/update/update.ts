@@ -7,6 +7,9 @@ import { git, reasonOf, tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { planUpdate, type UpdatePlan } from "./plan.ts"
 
+/** The key in git's configuration that stores the course's URL, once the student has typed it. */
+export const addressSetting = "workshop.course"
+
 /**
  * Thrown if the state of the git repository prevents an update. The exit code is 1, because the command was used
  * correctly.

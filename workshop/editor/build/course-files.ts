@@ -10,7 +10,7 @@ import { readSkeletons, recordPath } from "../../course/skeletons.ts"
 import { folder, kitFile, planningStage, raftStages, testingStage, simulationStage } from "../../course/stages.ts"
 import { levels } from "../../game/levels/index.ts"
 import { filesIn, hashFiles, readTexts, workshopVersion } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { bundleMinified, minifyFile, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
 import { suiteSources } from "../../test-runner/bundle/bundle-suite.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
@@ -51,7 +51,7 @@ export async function courseFiles(): Promise<Texts> {
   return {
     [kitFile]: JSON.stringify(kitInfo()),
     [recordPath]: recordLines.join(""),
-    "projects/not-implemented.ts": readText(`${root}/projects/not-implemented.ts`),
+    "projects/not-implemented.ts": readText(`${courseRoot}/projects/not-implemented.ts`),
     "projects/tsconfig.json": "",
     ...editorExamples(),
     ...Object.fromEntries(readTexts(filesIn("docs/assets/scenes"))),

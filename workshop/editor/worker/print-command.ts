@@ -10,7 +10,7 @@ import { captureConsole } from "../../lib/host/browser/console.ts"
 import { panel } from "../../lib/host/browser/terminal.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { formatLocation } from "../../lib/location.ts"
-import { root, stateFolder } from "../../lib/root.ts"
+import { courseRoot, stateFolder } from "../../lib/roots.ts"
 import { print } from "../../lib/text/output.ts"
 import { dim, messageOf, wrap } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -55,7 +55,7 @@ export async function printCommand(
 
 /** Says which steps come before the lesson first runs a command. */
 function describeStepsBefore({ kind }: PrintingCommand, project: number): string {
-  const lesson = readText(join(root, folder("projects", parseStage(String(project))), "README.md"))
+  const lesson = readText(join(courseRoot, folder("projects", parseStage(String(project))), "README.md"))
   const [before = "", after] = lesson.split(`$ npx workshop ${kind}`)
   const stepsBefore = (before.match(/^## Step \d/gm)?.length ?? 0) - 1
 

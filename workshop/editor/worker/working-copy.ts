@@ -1,11 +1,11 @@
 /** Keeps the worker's files like those of a clone: the course as it is shipped, with the student's changes on top. */
 import { readSkeletons } from "../../course/skeletons.ts"
 import { memory } from "../../lib/host/browser/files.ts"
-import { root } from "../../lib/root.ts"
+import { workRoot } from "../../lib/roots.ts"
 import type { Texts } from "../protocol.ts"
 
 function write(texts: Texts): void {
-  for (const [path, text] of Object.entries(texts)) memory.set(`${root}/${path}`, text)
+  for (const [path, text] of Object.entries(texts)) memory.set(`${workRoot}/${path}`, text)
 }
 
 write(readSkeletons())
@@ -23,14 +23,14 @@ const savedPath = /^\.workshop\/(memory\.json$|scenes\/)/
 
 /** The saved files that are new or different since `checkOut` was called with these. */
 export function savedSince(checkedOut: Texts): Texts {
-  const files = [...memory].map(([path, text]) => [path.slice(root.length + 1), text] as const)
+  const files = [...memory].map(([path, text]) => [path.slice(workRoot.length + 1), text] as const)
   return Object.fromEntries(files.filter(([path, text]) => savedPath.test(path) && text !== checkedOut[path]))
 }
 
 /** A text that changes whenever the student's code does. */
 export function studentCode(): string {
   const changed = [...memory].filter(
-    ([path, text]) => path.startsWith(`${root}/projects/`) && text !== shipped.get(path),
+    ([path, text]) => path.startsWith(`${workRoot}/projects/`) && text !== shipped.get(path),
   )
   return JSON.stringify(changed)
 }

@@ -4,7 +4,7 @@ import { setTimeout as wait } from "node:timers/promises"
 import { isDeepStrictEqual } from "node:util"
 import { makeTempFolder } from "#host/temp-folders"
 import { isInterrupted, type After } from "../../lib/clean-up.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { withoutOperatorAdvice } from "../../raft/cluster/student-data.ts"
 import { LoadGenerator, type Client, type Connect } from "../../raft/cluster/load-generator.ts"
@@ -27,7 +27,7 @@ const page = {
   name: "cluster",
   title: "The live cluster",
   description: "Kill, pause and cut off real servers, and watch what their clients notice.",
-  folder: join(root, "workshop/lab/live-cluster/page"),
+  folder: join(courseRoot, "workshop/lab/live-cluster/page"),
   stylesheet: "cluster.css",
 }
 

@@ -1,7 +1,7 @@
 /** Builds the files of the traffic light page, for the local server and for the built site. */
 import { join } from "node:path"
 import type { Files } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type { SiteData } from "../../web/navigation.ts"
 import { pageFiles } from "../../web/page-files.ts"
 import type { CrossingGraph } from "./crossing-graph.ts"
@@ -17,7 +17,7 @@ const page = {
   name: "crossing",
   title: "The traffic light",
   description: "Step through the states of a crossing, one event at a time.",
-  folder: join(root, "workshop/lab/traffic-light/page"),
+  folder: join(courseRoot, "workshop/lab/traffic-light/page"),
   stylesheet: "crossing.css",
 }
 

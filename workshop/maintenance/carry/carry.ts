@@ -9,7 +9,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { tryGit } from "../../lib/git.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { print } from "../../lib/text/output.ts"
 import { count, icon, wrap } from "../../lib/text/style.ts"
 import { allChanges, changesInDiff, type DiffChange } from "../../teach/verify/changes.ts"
@@ -143,7 +143,7 @@ function replaceBody(sourceRoot: string, { diff, line }: DiffChange, body: reado
 }
 
 async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<number> {
-  if (tryGit(root, ["rev-parse", "--verify", `${commit}^{commit}`]) === undefined) {
+  if (tryGit(courseRoot, ["rev-parse", "--verify", `${commit}^{commit}`]) === undefined) {
     process.stderr.write(
       "usage: npm run carry [COMMIT [FILE…]]; expected the commit before your change, such as HEAD~1\n",
     )
@@ -156,9 +156,9 @@ async function main([commit = "HEAD", ...diffs]: readonly string[]): Promise<num
     return 2
   }
 
-  const changes = diffs.length > 0 ? diffs.flatMap((diff) => changesInDiff(root, diff)) : allChanges()
-  const readAtCommit = (path: string): string => (tryGit(root, ["show", `${commit}:${path}`]) ?? "") + "\n"
-  const { rewritten, conflicts } = await carry(root, readAtCommit, changes)
+  const changes = diffs.length > 0 ? diffs.flatMap((diff) => changesInDiff(courseRoot, diff)) : allChanges()
+  const readAtCommit = (path: string): string => (tryGit(courseRoot, ["show", `${commit}:${path}`]) ?? "") + "\n"
+  const { rewritten, conflicts } = await carry(courseRoot, readAtCommit, changes)
 
   print(`${icon.pass} ${count(rewritten.length, "change")} rewritten.`)
   for (const { change, problem } of conflicts) {

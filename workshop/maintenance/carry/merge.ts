@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { diff3Merge } from "node-diff3"
 import { format, resolveConfig } from "prettier"
 import { memoize } from "../../lib/memoize.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { describeBrokenCode } from "../../teach/verify/broken-code.ts"
 import { stubImport } from "../../teach/verify/required-work.ts"
 import { applyRenames, findRenames } from "./renames.ts"
@@ -88,7 +88,7 @@ function mergePieces({ before, changed, after }: Versions, boundary: RegExp) {
 
 /** Formats code. A planted bug may not parse, and is then left as it is. */
 async function prettify(text: string): Promise<string> {
-  const filepath = join(root, "solutions/file.ts")
+  const filepath = join(courseRoot, "solutions/file.ts")
   const config = await resolveConfig(filepath)
   return await format(text, { ...config, filepath }).catch(() => text)
 }

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { filesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { formatJson, messageOf } from "../../lib/text/style.ts"
 import { loadLabRaft } from "../../raft/scenes/load-raft.ts"
 import { statesFromRecords } from "../../raft/scenes/replay.ts"
@@ -23,7 +23,7 @@ import {
 } from "../../book/scene-pictures.ts"
 import { formatAction, parseActions } from "../../raft/scenes/notation.ts"
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 
 /** Replays a scene on the reference, or on the reference with the scene's planted bug. */
 export async function replayOnReference({ raft, servers, actions }: Scene): Promise<ReplayedScene> {

@@ -12,7 +12,7 @@ import { loadClient } from "../../raft/loader/loader.ts"
 import { allFaults, faults } from "./faults.ts"
 import { Pipelines } from "./pipelines.ts"
 import { backUp, restore, stop } from "./recipes.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { bundleReference } from "../../raft/loader/find-code.ts"
 
 type Kind = keyof typeof allFaults
@@ -79,7 +79,7 @@ interface Soak {
  */
 async function serverCommand({ project, seed, folder, bug }: Soak): Promise<readonly string[]> {
   const [node = "", ...program] = await bundleReference(project, bug, join(folder, "program"))
-  const command = [node, "--import", join(root, "workshop/maintenance/soak/server-faults.js"), ...program]
+  const command = [node, "--import", join(courseRoot, "workshop/maintenance/soak/server-faults.js"), ...program]
   if (project !== 11) return command
 
   const secret = join(folder, "secret")

@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { hashFiles, hashOf, writeFiles } from "../../lib/files.ts"
-import { stateFolder } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/roots.ts"
 
 /**
  * The record of which code wrote a data folder. The record is kept in the workshop's state folder, since the data

@@ -5,7 +5,7 @@ import type { Texts } from "../../course/sealed/seal.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { folder, referenceFolders, type Stage } from "../../course/stages.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { minified } from "../../test-runner/bundle/bundle.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import { bundleDefaults } from "../../test-runner/compile/compile.ts"
@@ -19,7 +19,7 @@ export async function referenceTexts(stage: Stage, isWanted: (path: string) => b
   for (const path of referenceFolders(stage)
     .flatMap((name) => typeScriptFilesIn(name))
     .filter(isWanted)) {
-    const file = relative(join(root, folder("solutions", stage)), join(root, path)).replaceAll(sep, "/")
+    const file = relative(join(courseRoot, folder("solutions", stage)), join(courseRoot, path)).replaceAll(sep, "/")
     texts[file] = await minifyFile(solutionFile(stage, file) ?? "")
   }
   return texts

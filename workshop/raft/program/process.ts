@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { Worker } from "node:worker_threads"
 import { SubprocessLauncher, type Command, type Stderr } from "../../languages/pipe/subprocess.ts"
 import { describeFault, Pipe, type Fault, type Limits } from "../../languages/pipe/pipe.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { AdapterError, parseReply, type ServerFailure } from "./protocol.ts"
 
 const advice: Readonly<Record<Fault["kind"], string>> = {
@@ -22,7 +22,7 @@ const advice: Readonly<Record<Fault["kind"], string>> = {
 const limitAfterHang = 0.2
 
 export class AdapterProcess {
-  readonly #launcher = new SubprocessLauncher(join(root, "workshop/languages/pipe"))
+  readonly #launcher = new SubprocessLauncher(join(courseRoot, "workshop/languages/pipe"))
   readonly #command: Command
   #limits: Limits
   #pipe: Pipe | null

@@ -17,7 +17,7 @@ import { withCleanUp } from "../../lib/clean-up.ts"
 import { requireWritable } from "../../lib/files.ts"
 import { tryGit } from "../../lib/git.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { print } from "../../lib/text/output.ts"
 import { bold, formatList, formatSome, icon, wrap } from "../../lib/text/style.ts"
 import { createCourseIfMissing } from "./grade/new-course.ts"
@@ -54,7 +54,7 @@ export async function gradescope(
 
   const zip = packWorkshop()
   for (const name of ["setup.sh", "run_autograder"]) {
-    zip.addFile(name, readFileSync(join(root, scripts, name)), "", 0o755)
+    zip.addFile(name, readFileSync(join(courseRoot, scripts, name)), "", 0o755)
   }
   for (const [path, content] of packed) zip.addFile(`course/${path}`, content)
 
@@ -89,13 +89,13 @@ function describeContainer({ limits }: Settings, projects: readonly Stage[]): st
  * do, since an uncommitted change can be part of the version that the course uses.
  */
 function packWorkshop(): AdmZip {
-  const tracked = tryGit(root, ["ls-files", "-z"])?.split("\0")
+  const tracked = tryGit(courseRoot, ["ls-files", "-z"])?.split("\0")
   if (!tracked) throw new UsageError("gradescope: expected to run in a git clone of the workshop")
 
   const zip = new AdmZip()
   for (const path of new Set([...tracked, ...filesOfSuites()])) {
-    const stat = statSync(join(root, path), { throwIfNoEntry: false })
-    if (stat?.isFile()) zip.addFile(path, readFileSync(join(root, path)), "", stat.mode & 0o777)
+    const stat = statSync(join(courseRoot, path), { throwIfNoEntry: false })
+    if (stat?.isFile()) zip.addFile(path, readFileSync(join(courseRoot, path)), "", stat.mode & 0o777)
   }
   return zip
 }

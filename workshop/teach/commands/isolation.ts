@@ -1,7 +1,7 @@
 /** Refuses to run submissions where this machine cannot isolate them, for `grade` and `together`. */
 import { existsSync, realpathSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { quoteForShell } from "../../lib/text/shell.ts"
 import { wrap } from "../../lib/text/style.ts"
@@ -58,7 +58,7 @@ function describeProblem(search: BubblewrapSearch): string | undefined {
   }
 }
 
-const exampleClass = join(root, "docs/teach/class")
+const exampleClass = join(courseRoot, "docs/teach/class")
 const exampleStudents = ["ada", "ben"]
 
 /** Whether work from a source is that of our example class, which is our own code and needs no sandbox. */

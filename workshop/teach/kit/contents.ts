@@ -4,8 +4,9 @@ import { join } from "node:path"
 import { editorGuide } from "../../book/pages.ts"
 import { settingsPath, settingsText } from "../../course/editor-settings.ts"
 import { readSkeletons, recordPath } from "../../course/skeletons.ts"
+import { overviewPage, studentDocuments } from "../../course/student-documents.ts"
 import { filesIn, type Files } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { commandFilesIn } from "../command-files.ts"
 import { adaptedRecord } from "../skeletons/write-record.ts"
 import { withoutDeadLines, withoutDeadLinks } from "./links.ts"
@@ -23,13 +24,7 @@ export interface SealedParts {
   readonly references: boolean
 }
 
-/** The page that leads to all the others. */
-const overviewPage = "docs/README.md"
-
-/**
- * Files copied into a kit unchanged. Other documents are for instructors: for example, `docs/teach` contains answers,
- * and the decision records mention planted bugs.
- */
+/** Files copied into a kit unchanged. */
 const copied = [
   ".devcontainer/devcontainer.json",
   ".editorconfig",
@@ -42,25 +37,20 @@ const copied = [
   "eslint.types.config.js",
   "package-lock.json",
   "tsconfig.json",
-  overviewPage,
+  ...studentDocuments,
   "docs/.vitepress/",
-  "docs/learn/",
-  "docs/test-your-raft/",
-  "docs/reference/",
   "docs/assets/pictures/",
   "docs/assets/diagrams/",
-  "docs/adapters/python/adapter.py", // but not the example Raft in the same folder
-  "docs/adapters/go/",
-  "docs/adapters/typescript/",
-  "docs/examples/",
-  "docs/tla/",
   "docs/assets/scenes/",
 ]
 
-/** A kit cannot run the suites in Vitest, and has no editor for the browser, so it lacks the pages about those. */
-const notCopied = ["docs/learn/vitest.md", editorGuide]
+/**
+ * A kit cannot run the suites in Vitest, and has no editor for the browser, so it lacks the pages about those. The
+ * example Raft in Python would be an answer.
+ */
+const notCopied = ["docs/learn/vitest.md", editorGuide, "docs/adapters/python/raft.py"]
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 
 export function copiedPaths(): readonly string[] {
   return inCopiedPlaces().filter((path) => isTracked(path) && !notCopied.includes(path))

@@ -8,7 +8,7 @@ import { git, tryGit } from "../../lib/git.ts"
 import type { Kit } from "../../course/sealed/kit-info.ts"
 import { folder, kitFile, referenceFolders, stages, stagesOf, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { commandFiles, plainFiles, type SealedParts } from "./contents.ts"
 import { releasedFiles } from "./releases.ts"
 import type { UpdatePlan } from "../../course/update/plan.ts"
@@ -107,7 +107,7 @@ async function composeKit({ suites, references, released, repositoryUrl }: KitCo
   const kit: Kit = {
     about: "made by `npx workshop kit` and read by the command; do not edit",
     version: workshopVersion(),
-    from: tryGit(root, ["rev-parse", "--short=12", "HEAD"]) ?? null,
+    from: tryGit(courseRoot, ["rev-parse", "--short=12", "HEAD"]) ?? null,
     address: repositoryUrl,
     edition: hashFiles(sealedFiles).slice(0, 16),
     sources: hashSources(),

@@ -29,13 +29,17 @@ const keptPackages = [
   "zod",
 ]
 
+/** The fields with which npm can install the course in somebody's repository. A kit is no such package. */
+const packageFields = ["bin", "files", "peerDependencies"]
+
 function onlyKept(versions: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(versions).filter(([name]) => keptPackages.includes(name)))
 }
 
 /** @param text  our own `package.json`, which has more packages and other scripts */
 export function packageFor(text: string, hasSuites: boolean): string {
-  const { dependencies, devDependencies, ...rest } = manifestSchema.parse(JSON.parse(text))
+  const { dependencies, devDependencies, ...others } = manifestSchema.parse(JSON.parse(text))
+  const rest = Object.fromEntries(Object.entries(others).filter(([field]) => !packageFields.includes(field)))
   const install = "node workshop/bin/install.js"
   const test = hasSuites ? "node workshop/bin/workshop.js test" : "node workshop/bin/before-test.js && vitest run"
 

@@ -7,7 +7,7 @@ import { sealedPath } from "../../course/sealed/kit-info.ts"
 import { seal, type Texts } from "../../course/sealed/seal.ts"
 import { stages, fullStage } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { bundleMinified, mutantTexts, referenceTexts } from "../../raft/loader/sealed-texts.ts"
 import { bundleTestFiles, suiteName, testFilesOf } from "../../test-runner/bundle/bundle-suite.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
@@ -43,7 +43,7 @@ async function raftTexts(): Promise<Texts> {
 
   for (const { stage, ...mutants } of projects) Object.assign(texts, await mutantTexts(stage, mutants))
 
-  texts[scoredPath] = readText(join(root, scoredPath))
+  texts[scoredPath] = readText(join(courseRoot, scoredPath))
   for (const { name, source } of mixturesOf(scoredMutants().variants)) {
     texts[name] = await bundleMinified(source, "raft")
   }

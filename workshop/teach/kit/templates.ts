@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join, posix } from "node:path"
 import { stages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot, isOwnRepository } from "../../lib/roots.ts"
 import { sectionsFor } from "../../lib/text/template.ts"
 
 /** The instructions for coding assistants. */
@@ -14,12 +14,14 @@ export function templatedFiles(facts: readonly string[]): ReadonlyMap<string, st
   return new Map(paths.map((path) => [path, renderTemplate(path, facts)]))
 }
 
-/** The instructions for coding assistants, for a full clone. */
-export const tutorFiles = (): ReadonlyMap<string, string> =>
-  new Map(assistantFiles.map((path) => [path, renderTemplate(path, ["clone", "suites", "solutions"]).trim()]))
+/** The instructions for coding assistants, for a full clone or a student's own repository. */
+export function tutorFiles(): ReadonlyMap<string, string> {
+  const facts = [isOwnRepository ? "own repository" : "clone", "suites", "solutions"]
+  return new Map(assistantFiles.map((path) => [path, renderTemplate(path, facts).trim()]))
+}
 
 function renderTemplate(path: string, facts: readonly string[]): string {
   const rows = stages.map(({ n, name, title }) => `| ${n} | [${title}](projects/${name}/README.md) |`)
-  const text = readFileSync(join(root, `workshop/teach/kit/files/${posix.basename(path)}.in`), "utf8")
+  const text = readFileSync(join(courseRoot, `workshop/teach/kit/files/${posix.basename(path)}.in`), "utf8")
   return sectionsFor(facts, text).replace("PROJECTS", rows.join("\n"))
 }

@@ -4,13 +4,13 @@ import { join } from "node:path"
 import { filesIn } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 
 /** A copy of the course without git has nothing that tells its files from the instructor's. */
 const trackedIn = memoize((clone: string) =>
   existsSync(join(clone, ".git")) ? new Set(git(clone, ["ls-files", "-z"]).split("\0")) : undefined,
 )
 
-export const isTracked = (path: string): boolean => trackedIn(root)?.has(path) ?? true
+export const isTracked = (path: string): boolean => trackedIn(courseRoot)?.has(path) ?? true
 
 export const trackedFilesIn = (folder: string): readonly string[] => filesIn(folder).filter(isTracked)

@@ -7,7 +7,7 @@ import { readSkeletons, countStubs } from "../../course/skeletons.ts"
 import { findUnrecorded } from "../skeletons/unrecorded.ts"
 import { folder, stages } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { formatList } from "../../lib/text/style.ts"
 import { commandFiles, plainFiles, untrackedPaths } from "./contents.ts"
 import { trackedFilesIn } from "./tracked.ts"
@@ -31,7 +31,7 @@ export function requireRecorded(ignoresChanges: boolean): string | undefined {
     )
   }
 
-  const { corrections, work } = findUnrecorded(root)
+  const { corrections, work } = findUnrecorded(courseRoot)
   if (corrections.length > 0 && !ignoresChanges) {
     throw new UsageError(`these files have changed, but students would get the old ones:${formatLines(corrections)}
 To go on without these changes, add --ignore-changes. They stay in your files.

@@ -4,14 +4,14 @@
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { siteDescription } from "../../web/navigation.ts"
 
 const pictureName = "preview.png"
 
 /** The picture, by its path in the site. It is 1200 by 630 pixels. */
 export const previewFiles = (): ReadonlyMap<string, Buffer> =>
-  new Map([[pictureName, readFileSync(join(root, "docs/assets/screenshots", pictureName))]])
+  new Map([[pictureName, readFileSync(join(courseRoot, "docs/assets/screenshots", pictureName))]])
 
 /**
  * Adds the tags for a preview to a page, from its own title and description.

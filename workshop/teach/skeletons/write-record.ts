@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join, relative, resolve } from "node:path"
 import { brotliCompressSync } from "node:zlib"
 import { recordedIn, recordPath, unpack } from "../../course/skeletons.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { findUnrecorded, textsIn } from "./unrecorded.ts"
 
@@ -15,7 +15,7 @@ const pack = (text: string): string => brotliCompressSync(text).toString("base64
  * compress it differently.
  * @param only  the files to take from `projects/`; the others stay as they were recorded. Default: all
  */
-export function currentRecord(sourceRoot = root, only?: readonly string[]): string {
+export function currentRecord(sourceRoot = courseRoot, only?: readonly string[]): string {
   const before = recordedIn(sourceRoot)
   const now = textsIn(sourceRoot)
   const paths = [...new Set([...before.keys(), ...now.keys()])].toSorted()
@@ -35,7 +35,7 @@ export function currentRecord(sourceRoot = root, only?: readonly string[]): stri
 
 /** The text of `skeletons.txt` with each file adapted, for a kit whose `projects/` differs from ours. */
 export function adaptedRecord(adapt: (path: string, text: string) => string): string {
-  const lines = [...recordedIn(root)].map(([path, packed]) => {
+  const lines = [...recordedIn(courseRoot)].map(([path, packed]) => {
     const text = adapt(path, unpack(packed))
     return `${path} ${text === unpack(packed) ? packed : pack(text)}\n`
   })

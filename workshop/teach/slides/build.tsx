@@ -4,7 +4,7 @@ import { basename, join, posix } from "node:path"
 import { build } from "esbuild"
 import { renderToString } from "preact-render-to-string"
 import type { Files } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { decksFolder, slideSeparator, slidesOf, withoutNotes, type Slide } from "./decks.ts"
 import { withAnswersInNotes, withIncludedSections } from "./included-sections.ts"
 import { formatDocument } from "../../web/document.tsx"
@@ -12,7 +12,7 @@ import { InlinePicture } from "../../web/inline-picture.tsx"
 import { font } from "../../web/page-files.ts"
 import { isRelative, linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 
-const page = join(root, "workshop/teach/slides/page")
+const page = join(courseRoot, "workshop/teach/slides/page")
 
 /** Returns the Markdown name of the site's page for a file in the repository. */
 type PageOf = (path: string) => string | undefined
@@ -114,7 +114,7 @@ function hasOnlyPictures(paragraph: string): boolean {
 
 function inlinePictures(paragraph: string): string {
   const pictures = linksIn(paragraph).map(({ label, target }) => (
-    <InlinePicture svg={readFileSync(join(root, decksFolder, target), "utf8")} description={label} />
+    <InlinePicture svg={readFileSync(join(courseRoot, decksFolder, target), "utf8")} description={label} />
   ))
   return renderToString(<div class="pictures">{pictures}</div>)
 }

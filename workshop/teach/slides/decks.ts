@@ -10,7 +10,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { linksIn, replaceLinks, type MarkdownLink } from "../../lib/text/markdown-links.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { anchorOf } from "../../book/markdown.ts"
@@ -32,7 +32,7 @@ export interface Slide {
 
 /** The decks that have a file: the days, the talks and the handouts. */
 export const deckNames = (): readonly string[] =>
-  readdirSync(join(root, decksFolder))
+  readdirSync(join(courseRoot, decksFolder))
     .filter((file) => file.endsWith(".md"))
     .map((file) => file.replace(".md", ""))
 
@@ -66,7 +66,7 @@ function readDeck(deck: string): readonly Slide[] {
   const slides: Slide[] = []
   let place: Pick<Slide, "part" | "section"> = { part: "", section: undefined }
 
-  for (const written of readFileSync(join(root, path), "utf8").split(slideSeparator)) {
+  for (const written of readFileSync(join(courseRoot, path), "utf8").split(slideSeparator)) {
     if (isListOfLinks(written)) {
       slides.push(...linksIn(written).flatMap((link) => linkedSlides(link, path)))
       continue

@@ -1,7 +1,7 @@
 /** Lets a slide or a handout show a section of a student's page, so that an exercise is written only once. */
 import { readFileSync } from "node:fs"
 import { join, posix } from "node:path"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { anchorOf } from "../../book/markdown.ts"
@@ -26,7 +26,7 @@ export function withIncludedSections(slide: string, folder: string): string {
 }
 
 function readSection(path: string, anchor: string): string {
-  const [, ...sections] = readFileSync(join(root, path), "utf8").split(/^## /m)
+  const [, ...sections] = readFileSync(join(courseRoot, path), "utf8").split(/^## /m)
 
   for (const section of sections) {
     const [heading = "", ...lines] = section.split("\n")

@@ -7,7 +7,7 @@ import { join } from "node:path"
 import * as z from "zod"
 import { writeAtomically } from "#host/files"
 import { folder, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 
@@ -23,7 +23,7 @@ const pathOf = (stage: Stage): string => `${folder("tests", stage)}/verification
  * @throws UsageError if the file is damaged, for example by a merge
  */
 export function readCaughtBy(stage: Stage): CaughtBy {
-  const file = join(root, pathOf(stage))
+  const file = join(courseRoot, pathOf(stage))
   if (!existsSync(file)) return new Map()
 
   const text = readFileSync(file, "utf8")
@@ -39,5 +39,5 @@ export function readCaughtBy(stage: Stage): CaughtBy {
 /** Replaces a suite's record. It is sorted, so that a new bug changes only one line. */
 export function writeCaughtBy(stage: Stage, caughtBy: CaughtBy): void {
   const sorted = [...caughtBy].toSorted(([a], [b]) => a.localeCompare(b, "en"))
-  writeAtomically(join(root, pathOf(stage)), formatJson(Object.fromEntries(sorted)))
+  writeAtomically(join(courseRoot, pathOf(stage)), formatJson(Object.fromEntries(sorted)))
 }

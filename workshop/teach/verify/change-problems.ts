@@ -8,7 +8,7 @@ import { join, posix } from "node:path"
 import { skeletonOf } from "../../course/skeletons.ts"
 import { folder } from "../../course/stages.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { applyEdits, countMatches, type Edit } from "../../test-runner/suite/mutants.ts"
 import { describeBrokenCode } from "./broken-code.ts"
 import { pathOf, type DiffChange } from "./changes.ts"
@@ -110,5 +110,5 @@ function filesOfProject(change: DiffChange): readonly string[] {
  */
 function textOf(path: string): string {
   if (path.startsWith("projects/") && !path.includes("/given/")) return skeletonOf(path)
-  return existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : ""
+  return existsSync(join(courseRoot, path)) ? readFileSync(join(courseRoot, path), "utf8") : ""
 }

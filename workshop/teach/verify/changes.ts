@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs"
 import { posix, resolve } from "node:path"
 import { filesIn } from "../../lib/files.ts"
 import { folder, parseStage, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { editsIn } from "../../test-runner/compile/code-source.ts"
 import { parseMutants, type Edit, type ReplaceWholeFile } from "../../test-runner/suite/mutants.ts"
 
@@ -41,7 +41,7 @@ const wholeFile = "<whole file>"
 
 const hasLinesToFind = ({ find }: Edit): boolean => find !== "" && find !== wholeFile
 
-export function allChanges(sourceRoot = root): readonly DiffChange[] {
+export function allChanges(sourceRoot = courseRoot): readonly DiffChange[] {
   return filesIn("tests", sourceRoot)
     .filter((diff) => diff.endsWith(".diff"))
     .flatMap((diff) => changesInDiff(sourceRoot, diff))

@@ -8,7 +8,7 @@ import type { TestInfo } from "../../test-runner/suite/protocol.ts"
 import { codeSourceOf, mutantName, mutantsOfExports, loadMutants } from "../../test-runner/bundle/load-mutants.ts"
 import { groupOf } from "../../course/required.ts"
 import { importedStages } from "../../course/imported-stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type { Depth } from "./depth.ts"
 
 /** The variants of the projects on which `stage` builds, as variants of `stage`. */
@@ -27,7 +27,7 @@ function projectsToVary(stage: Stage, depth: Depth): readonly Stage[] {
   if (depth === "quick") return stage === fullStage ? raftStages : []
 
   // A skeleton lacks the imports that the student adds, and a solution lacks those of the provided code.
-  const imported = [...importedStages(stage), ...importedStages(stage, root, "solutions")]
+  const imported = [...importedStages(stage), ...importedStages(stage, courseRoot, "solutions")]
   return stages.filter((earlier) => imported.includes(earlier))
 }
 

@@ -9,7 +9,7 @@ import { groupOf } from "../../course/required.ts"
 import { inPageOrder } from "../../course/page-order.ts"
 import { readSpec } from "../../course/spec.ts"
 import { folder, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { parseMutants } from "../../test-runner/suite/mutants.ts"
 import type { TestInfo } from "../../test-runner/suite/protocol.ts"
 import { editsIn, type Edits } from "../../test-runner/compile/code-source.ts"
@@ -35,7 +35,7 @@ export interface FirstStep {
 }
 
 export function firstStepsOf(stage: Stage): readonly FirstStep[] {
-  const steps = parseMutants(readFileSync(join(root, path), "utf8"), path)
+  const steps = parseMutants(readFileSync(join(courseRoot, path), "utf8"), path)
   const pages = readSpec(stage).pages.filter(({ firstStep }) => firstStep !== "")
 
   return pages.map((page) => {

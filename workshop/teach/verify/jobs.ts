@@ -7,7 +7,7 @@ import { loadMutants, codeSourceOf } from "../../test-runner/bundle/load-mutants
 import { readSkeletons } from "../../course/skeletons.ts"
 import { readSpec } from "../../course/spec.ts"
 import type { Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { applyEdits, type Variant } from "../../test-runner/suite/mutants.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { withCatchingTests, type PlantedBug } from "./catchers.ts"
@@ -120,7 +120,7 @@ function canCombine(stage: Stage, variants: readonly Variant[]): boolean {
   const { edits = {} } = codeSourceOf(stage, { edits: variants.flatMap(({ edits }) => edits) })
   try {
     for (const [path, fileEdits] of Object.entries(edits)) {
-      applyEdits(readFileSync(join(root, path), "utf8"), fileEdits, path)
+      applyEdits(readFileSync(join(courseRoot, path), "utf8"), fileEdits, path)
     }
     return true
   } catch {

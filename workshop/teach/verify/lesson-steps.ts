@@ -13,7 +13,7 @@ import { join } from "node:path"
 import { inPageOrder, lessonStepOf } from "../../course/page-order.ts"
 import { readSpec, type Rule, type Spec } from "../../course/spec.ts"
 import { folder } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { parseMutants, type Edit } from "../../test-runner/suite/mutants.ts"
 import type { TestInfo } from "../../test-runner/suite/protocol.ts"
 import { editsIn, type CodeSource } from "../../test-runner/compile/code-source.ts"
@@ -47,7 +47,7 @@ const nameOf = ({ stage, first }: Omit<LessonStepStart, "edits">): string => `${
 
 /** The required lesson steps that ask for code, except the first. */
 export function lessonStepsOf(work: RequiredWork): readonly LessonStepStart[] {
-  const written = parseMutants(readFileSync(join(root, path), "utf8"), path)
+  const written = parseMutants(readFileSync(join(courseRoot, path), "utf8"), path)
   const rules = rulesOfRequiredWork(work)
   const beginsStep = (rule: Rule): boolean => rules.find(({ lessonStep }) => lessonStep === rule.lessonStep) === rule
   const firstRules = rules.filter(beginsStep).slice(1)

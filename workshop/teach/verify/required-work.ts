@@ -10,7 +10,7 @@ import { solutionFile } from "../../course/sealed/solutions.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { readSpec, type Rule } from "../../course/spec.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type { TestInfo } from "../../test-runner/suite/protocol.ts"
 import type { CodeSource } from "../../test-runner/compile/code-source.ts"
 import {
@@ -100,7 +100,7 @@ export async function makeStudentRoot(
     const projectFolder = join(sourceRoot, folder("projects", stage))
     if (origins.some(({ origin }) => origin === "reference")) {
       // Copy all files of the reference solution, since some are helpers that the skeleton lacks.
-      const referenceFiles = typeScriptFilesIn(".", join(root, folder("solutions", stage)))
+      const referenceFiles = typeScriptFilesIn(".", join(courseRoot, folder("solutions", stage)))
       const texts = new Map(referenceFiles.map((file) => [file, solutionFile(stage, file) ?? ""]))
       writeFiles(projectFolder, texts)
     }

@@ -6,8 +6,9 @@ import { kit, sealedPath } from "../../course/sealed/kit-info.ts"
 import { unseal } from "../../course/sealed/seal.ts"
 import { cachedBundle } from "../../lib/bundle-cache.js"
 import { folder, type Stage } from "../../course/stages.ts"
+import { unbundledPackages } from "../../lib/unbundled-packages.js"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root, stateFolder, pathFromRoot } from "../../lib/root.ts"
+import { courseRoot, pathFromRoot, stateFolder } from "../../lib/roots.ts"
 import { toLoadFailure, minified } from "./bundle.ts"
 import { referenceSource } from "../compile/code-source.ts"
 import { compile, type CompileResult } from "../compile/compile.ts"
@@ -31,12 +32,12 @@ export const testFilesOf = (stage: Stage): readonly string[] =>
 
 /** Bundles `worker.ts` with a project's tests and any additional files, which can import `#suite` and `#tests/`. */
 export async function bundleSuite(stage: Stage, extraFiles: readonly string[] = []): Promise<string> {
-  if (kit) return unseal(readFileSync(join(root, sealedPath.suite(stage))))[suiteName] ?? ""
+  if (kit) return unseal(readFileSync(join(courseRoot, sealedPath.suite(stage))))[suiteName] ?? ""
 
   const entry = entryFor(testFilesOf(stage), extraFiles)
   const make = (): Promise<CompileResult> => bundleProgram(entry, extraFiles, false)
   if (extraFiles.length === 0) {
-    return await cachedBundle(root, join(stateFolder, "suites", stage.name), entry, make)
+    return await cachedBundle(courseRoot, join(stateFolder, "suites", stage.name), entry, make)
   }
 
   const { outputFiles } = await make()
@@ -68,9 +69,12 @@ async function bundleProgram(entry: string, extraFiles: readonly string[], seale
     ...(hasPrivateTests && { lineLimit: 500 }),
     formatPath: (path) => (hasPrivateTests && !isWorkshopCode(path) ? inPrivateData(path) : belowRoot(path)),
     guardPlugins: [suitePolicy],
-    plugins: hasPrivateTests ? [instructorsFiles] : [],
-    inject: [join(root, "workshop/test-runner/sandbox/process.ts")],
-    external: ["esbuild", "@redis/client"], // these packages call `require`, which ES modules do not have
+    // These packages call `require`, which ES modules do not have.
+    plugins: [
+      unbundledPackages(["esbuild", "@redis/client"], courseRoot),
+      ...(hasPrivateTests ? [instructorsFiles] : []),
+    ],
+    inject: [join(courseRoot, "workshop/test-runner/sandbox/process.ts")],
   })
 
   return await built.catch((error: unknown) => {

@@ -11,7 +11,7 @@ import { writeFiles } from "../../lib/files.ts"
 import { nonTypeScriptSourceOf } from "../../course/project-files.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { staleAdvice } from "../suite/mutants.ts"
 import type { Build, Failure } from "../suite/protocol.ts"
 import { sandboxedImports, replaceModules } from "../sandbox/sandboxed-imports.ts"
@@ -68,7 +68,7 @@ export const computedImport = "unsupported-dynamic-import"
  * `process` stays as it is, because the suite's packages need it.
  */
 const asInSandbox: CompileOptions = {
-  inject: [join(root, "workshop/test-runner/sandbox/process.ts")],
+  inject: [join(courseRoot, "workshop/test-runner/sandbox/process.ts")],
   logOverride: { [computedImport]: "error" },
   resolvesAll: true,
 }

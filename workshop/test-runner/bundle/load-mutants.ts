@@ -9,7 +9,7 @@ import { kit, sealedPath } from "../../course/sealed/kit-info.ts"
 import { unseal, type Texts } from "../../course/sealed/seal.ts"
 import { folder, raftStages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { parseMutants, type Bug, type ReplaceWholeFile, type Variant } from "../suite/mutants.ts"
 import { editsIn, referenceSource, type Edits, type CodeSource } from "../compile/code-source.ts"
 import { isExerciseFile } from "../../course/exercises.ts"
@@ -24,7 +24,7 @@ let unsealed: Texts | undefined
 /** Returns the bundle that a kit stores under `name`, or `undefined` if the kit has no such bundle. */
 export function sealedBundle(name: string): string | undefined {
   if (!unsealed) {
-    const file = join(root, sealedPath.rafts)
+    const file = join(courseRoot, sealedPath.rafts)
     unsealed = exists(file) ? unseal(readBytes(file)) : {}
   }
   return unsealed[name]
@@ -54,7 +54,7 @@ export function loadMutants(stage: Stage): Mutants {
 }
 
 function readDiffs(stage: Stage, kind: keyof Mutants): readonly Bug[] {
-  const textOf = (...path: readonly string[]): string => readText(join(root, ...path))
+  const textOf = (...path: readonly string[]): string => readText(join(courseRoot, ...path))
   const diffs = filesIn(folder("tests", stage)).filter((path) => path.endsWith(".diff") && path.includes(`/${kind}`))
 
   return diffs.flatMap((path) => {

@@ -4,7 +4,7 @@
  */
 import * as z from "zod"
 import { join, readText } from "#host/files"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { mutantName, raftMutants, sealedBundle, type MutantOfStage } from "./load-mutants.ts"
 
 /** The file with the lists. A kit has its text among the sealed Rafts, under this name. */
@@ -25,7 +25,7 @@ const lists = z.strictObject({ variants: names, catalogue: names, otherBugs: nam
 /** @throws Error if a listed mutant does not exist */
 export function scoredMutants(): ScoredMutants {
   const all = raftMutants()
-  const listed = lists.parse(JSON.parse(sealedBundle(scoredPath) ?? readText(join(root, scoredPath))))
+  const listed = lists.parse(JSON.parse(sealedBundle(scoredPath) ?? readText(join(courseRoot, scoredPath))))
 
   function find(kind: "bugs" | "variants", name: string): MutantOfStage {
     for (const { stage, ...mutants } of all) {

@@ -14,7 +14,7 @@ import { solutionFile } from "../../course/sealed/solutions.ts"
 import { skippedProjects } from "../../course/skipped-projects.ts"
 import { isShipped } from "../../course/skeletons.ts"
 import { folder, referenceFolders, stages, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { isAllReference, type CodeSource } from "./code-source.ts"
 import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
 import { outlineOf } from "./outline-cache.ts"
@@ -85,7 +85,7 @@ export class Imports {
       // A tool's entry point may be sealed, and the bundler would look for it on disk.
       if (kit) {
         builder.onResolve({ filter: /solutions/ }, ({ path, kind }) =>
-          kind === "entry-point" && projectFileAt(path, root, "solutions") ? { path } : undefined,
+          kind === "entry-point" && projectFileAt(path, courseRoot, "solutions") ? { path } : undefined,
         )
       }
 
@@ -203,11 +203,11 @@ export class Imports {
    */
   async #resolveRelative({ path, importer }: ImportRequest): Promise<OnResolveResult | undefined> {
     const target = join(dirname(importer), path)
-    const solution = projectFileAt(target, root, "solutions")
+    const solution = projectFileAt(target, courseRoot, "solutions")
 
-    const isImporterReference = projectFileAt(importer, root, "solutions") !== undefined
+    const isImporterReference = projectFileAt(importer, courseRoot, "solutions") !== undefined
     if (isImporterReference) {
-      if (!solution) return this.#resolveProvided(relative(root, target))
+      if (!solution) return this.#resolveProvided(relative(courseRoot, target))
       if (this.#source.fallbackScope === undefined || this.#source.referenceProjects.includes(solution.stage.n)) {
         return resolveToReference(solution)
       }
@@ -305,7 +305,7 @@ export class Imports {
   )
 
   async #namesImported(importer: string, path: string): Promise<readonly string[]> {
-    const at = projectFileAt(importer, root, "solutions")
+    const at = projectFileAt(importer, courseRoot, "solutions")
     const text = at ? solutionFile(at.stage, at.file) : this.#files.text(importer)
     return namesFrom(await outlineOf(text ?? ""), path)
   }
@@ -332,7 +332,7 @@ const formatSpecifier = ({ name, as }: Reexport): string =>
  * The path of a file of the reference solution. In a kit, the file may not exist on disk: `read-files.ts` then provides
  * its text.
  */
-const referencePath = ({ stage, file }: ProjectFile): string => join(root, folder("solutions", stage), file)
+const referencePath = ({ stage, file }: ProjectFile): string => join(courseRoot, folder("solutions", stage), file)
 
 const resolveToReference = (file: ProjectFile): OnResolveResult => ({ path: referencePath(file), sideEffects: false })
 

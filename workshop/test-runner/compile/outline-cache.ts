@@ -6,7 +6,7 @@ import { readCache, writeCache } from "#host/compilers"
 import { exists, join, readText } from "#host/files"
 import { hashFiles } from "../../lib/files.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { parseOutline, type Outline } from "./outline.ts"
 
 const cacheName = "outlines"
@@ -51,6 +51,6 @@ const load = (): Map<string, Outline> => (readCache(cacheName) ?? new Map()) as 
 
 /** The text of `outline.ts`. The editor in the browser has no such file, and needs none, since it keeps no cache. */
 function readParserSource(): string {
-  const path = join(root, "workshop/test-runner/compile/outline.ts")
+  const path = join(courseRoot, "workshop/test-runner/compile/outline.ts")
   return exists(path) ? readText(path) : ""
 }

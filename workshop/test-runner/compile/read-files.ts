@@ -4,7 +4,7 @@ import { transform } from "#host/compilers"
 import { basename, dirname, readText, relative } from "#host/files"
 import { kit } from "../../course/sealed/kit-info.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { applyEdits } from "../suite/mutants.ts"
 import type { CodeSource } from "./code-source.ts"
 import { projectFileAt } from "./imports.ts"
@@ -33,9 +33,9 @@ export function readFilesPlugin(source: CodeSource, formatPath: FormatPath, prob
     setup: (builder) => {
       builder.onLoad({ filter: /\.ts$/, namespace: "file" }, async ({ path }) => {
         const file = relative(sourceRoot, path).replaceAll("\\", "/")
-        const reference = projectFileAt(path, root, "solutions")
+        const reference = projectFileAt(path, courseRoot, "solutions")
         const text = reference ? solutionFile(reference.stage, reference.file) : readText(path)
-        if (text === undefined) return { errors: [{ text: `${relative(root, path)} is missing` }] }
+        if (text === undefined) return { errors: [{ text: `${relative(courseRoot, path)} is missing` }] }
         if (isUtf16(text)) {
           const advice = "the file is in UTF-16, but Node.js reads UTF-8: save it as UTF-8"
           return { errors: [{ text: advice, location: { file, line: 1 } }] }
@@ -46,7 +46,7 @@ export function readFilesPlugin(source: CodeSource, formatPath: FormatPath, prob
 
         const mayBeSealed = reference !== undefined && kit !== undefined // a sealed solution has no folder on disk
         if (contents === text && !mayBeSealed) return undefined // the bundler reads it faster than we can send it
-        return { contents, loader: "ts", resolveDir: mayBeSealed ? root : dirname(path) }
+        return { contents, loader: "ts", resolveDir: mayBeSealed ? courseRoot : dirname(path) }
       })
     },
   }

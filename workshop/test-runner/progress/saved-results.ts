@@ -8,7 +8,7 @@ import { notWritableCodes, hasCode, hashFiles, readTexts } from "../../lib/files
 import { ownFiles, projectFiles } from "../../course/project-files.ts"
 import type { Stage } from "../../course/stages.ts"
 import type { Location } from "../../lib/location.ts"
-import { stateFolder } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/roots.ts"
 import { failureKinds, type Failure, type TestInfo } from "../suite/protocol.ts"
 import { suiteSources } from "../bundle/bundle-suite.ts"
 import type { CodeSource } from "../compile/code-source.ts"

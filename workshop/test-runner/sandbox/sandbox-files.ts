@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync,
 import { tmpdir } from "node:os"
 import { basename, dirname, join } from "node:path"
 import { writeFile } from "#host/files"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type { Link } from "./bubblewrap.ts"
 import type { Sandbox } from "./sandbox.ts"
 
@@ -39,12 +39,12 @@ export class SandboxFiles {
     mkdirSync(this.#inputs, { mode: 0o700 })
     copy(program, this.program)
 
-    const packages = realpathSync(join(root, "node_modules"))
+    const packages = realpathSync(join(courseRoot, "node_modules"))
     symlinkSync(packages, join(this.#inputs, "node_modules"))
     this.readable = [this.#inputs, packages, ...readable]
 
-    const names = suite ? readWhileLoading.filter((name) => existsSync(join(root, name))) : []
-    this.links = names.map((name) => ({ target: join(root, name), path: join(this.#inputs, name) }))
+    const names = suite ? readWhileLoading.filter((name) => existsSync(join(courseRoot, name))) : []
+    this.links = names.map((name) => ({ target: join(courseRoot, name), path: join(this.#inputs, name) }))
     this.links.forEach(bubblewrap ? makeMountPoint : makeSymbolicLink)
 
     for (const file of suite?.bugFiles ?? []) copy(file, join(this.#bugs, basename(file)))

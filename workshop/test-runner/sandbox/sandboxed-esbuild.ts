@@ -8,7 +8,7 @@ import { createRequire } from "node:module"
 import { Socket } from "node:net"
 import { dirname, join, resolve } from "node:path"
 import { compileFunction } from "node:vm"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type { Esbuild } from "../compile/node/bundler-process.ts"
 import type { Bubblewrap } from "./bubblewrap.ts"
 import { launch } from "./launch.ts"
@@ -49,7 +49,7 @@ export function loadSandboxedEsbuild(bubblewrap: Bubblewrap | undefined, memoryM
 
 /** @param replaced  what the library gets in place of Node's modules, by their names */
 function evaluateLibrary(replaced: Readonly<Record<string, object>>): Esbuild {
-  const file = createRequire(join(root, "package.json")).resolve("esbuild")
+  const file = createRequire(join(courseRoot, "package.json")).resolve("esbuild")
   const realRequire = createRequire(file)
 
   function require(name: string): unknown {

@@ -2,10 +2,10 @@
 import { join } from "node:path"
 import type { Plugin, TestProjectInlineConfiguration } from "vitest/config"
 import type { Vitest } from "vitest/node"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type * as Bundle from "./bundle.ts"
 
-const here = join(root, "workshop/test-runner/student-tests")
+const here = join(courseRoot, "workshop/test-runner/student-tests")
 
 /** The code under test is bundled, so Vitest does not see what a test imports, and has to be told what to watch. */
 export const forceRerunTriggers = ["**/{projects,solutions}/**"]

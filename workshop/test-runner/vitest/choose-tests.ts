@@ -5,7 +5,7 @@
 import { resolve } from "node:path"
 import { stages, type Stage } from "../../course/stages.ts"
 import { filesIn } from "../../lib/files.ts"
-import { pathFromRoot } from "../../lib/root.ts"
+import { pathFromRoot } from "../../lib/roots.ts"
 
 /** The names of the projects in `vitest.config.ts`. */
 const allProjects = ["mine", "my-tests", "reference", "workshop", "slow", "e2e", "tidy", "site"] as const

@@ -3,7 +3,7 @@ import { url as debuggerUrl } from "node:inspector"
 import { join } from "node:path"
 import type { Plugin } from "vitest/config"
 import type { TestProject, TestSpecification } from "vitest/node"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type * as TestMine from "./test-mine.ts"
 
 export const testsMine: Plugin = {
@@ -27,7 +27,9 @@ async function provideVerdicts(project: TestProject, allFiles: readonly TestSpec
   const stopListening = vitest.onCancel(() => cancellation.abort())
 
   // An ordinary import would make our whole runner a part of the configuration, which every run of Vitest loads.
-  const { testMine } = await vitest.import<typeof TestMine>(join(root, "workshop/test-runner/vitest/test-mine.ts"))
+  const { testMine } = await vitest.import<typeof TestMine>(
+    join(courseRoot, "workshop/test-runner/vitest/test-mine.ts"),
+  )
   const namePattern = vitest.getGlobalTestNamePattern()
   project.provide("verdicts", await testMine({ files, namePattern, signal: cancellation.signal }))
   stopListening()

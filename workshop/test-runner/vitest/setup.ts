@@ -5,13 +5,12 @@
  * tests run here, in the worker, if they are for the reference solution, or if somebody is debugging them.
  */
 import { url as debuggerUrl } from "node:inspector"
-import { join } from "node:path"
 import { beforeAll, expect, inject, test, type TestContext } from "vitest"
 import { isOptional, optionalRules } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { stages, type Stage } from "../../course/stages.ts"
 import { folders, type CodeOwner } from "../../course/whose.ts"
-import { root } from "../../lib/root.ts"
+import { absolutePath, rootOf } from "../../lib/roots.ts"
 import { TestFailure } from "../suite/failure.ts"
 import { loadProject } from "../suite/load-project.ts"
 import { defaultConfig, type TestInfo, type TimeLimits } from "../suite/protocol.ts"
@@ -47,7 +46,7 @@ function report(verdict: Verdict | undefined, skip: TestContext["skip"]): void {
 
   // Vitest shows the code around the first frame of the stack. That should be the student's line, if it is known.
   const { file, line } = verdict.location
-  const stack = line === undefined ? "" : `    at ${join(root, file)}:${line}:1`
+  const stack = line === undefined ? "" : `    at ${absolutePath(file)}:${line}:1`
   throw Object.assign(new Error(verdict.message), { name: "TestFailure", stack })
 }
 
@@ -75,7 +74,7 @@ async function runTests(stage: Stage, whose: CodeOwner): Promise<void> {
     const project = {
       stage: stage.n,
       optionalRules: [...optionalRules(readSpec(stage))],
-      sourceRoot: root,
+      sourceRoot: rootOf(folders[whose]),
       kind: folders[whose],
     }
     await loadProject({ ...defaultConfig, ...builds, ...project, timeLimits })

@@ -10,7 +10,7 @@ import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
 import { RunRecord } from "../run-record.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { root } from "../../lib/root.ts"
+import { workRoot } from "../../lib/roots.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { bundleTestFiles, suiteName, testFilesOf } from "../bundle/bundle-suite.ts"
 import { locationToFix } from "../diagnosis/location-to-fix.ts"
@@ -57,7 +57,7 @@ async function testSuite(
   if (selected.length === 0) return {}
 
   // A project in Python or Go leaves out the tests that are only for TypeScript, unless no others were asked for.
-  const runnable = runnableTests(stage, root, selected)
+  const runnable = runnableTests(stage, workRoot, selected)
   const toRun = runnable.length > 0 ? runnable : selected
   const isWholeSuite = files.length === testFilesOf(stage).length && selected.length === inFiles.length
   const only = isWholeSuite ? [] : toRun.map(({ id }) => id)

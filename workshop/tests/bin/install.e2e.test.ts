@@ -6,7 +6,7 @@ import { spawn } from "node:child_process"
 import { cpSync, existsSync, readFileSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { runToEnd } from "../helpers/clone.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
@@ -33,7 +33,7 @@ function makeClone({ ci, view = "" }: Npm, files: Readonly<Record<string, string
       if (process.argv[2] === "ci") { ${ci} } else { ${view} }`,
     ...files,
   })
-  cpSync(join(root, "workshop/bin"), join(folder, "workshop/bin"), { recursive: true })
+  cpSync(join(courseRoot, "workshop/bin"), join(folder, "workshop/bin"), { recursive: true })
 
   function run(script = "install.js", manager = "npm") {
     const env = {

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process"
 import { cpSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 describe("a wrong setup is refused, with what to do about it", () => {
@@ -21,7 +21,7 @@ describe("a wrong setup is refused, with what to do about it", () => {
       "package-lock.json": lockfileFor(manifest.dependencies),
       ...files,
     })
-    cpSync(join(root, "workshop/bin"), join(folder, "workshop/bin"), { recursive: true })
+    cpSync(join(courseRoot, "workshop/bin"), join(folder, "workshop/bin"), { recursive: true })
 
     const { status, stderr } = spawnSync(process.execPath, [join(folder, "workshop/bin", script)], {
       env,

@@ -6,14 +6,14 @@ import { expect, test } from "vitest"
 import { capstone } from "../../course/capstone.ts"
 import { parseStage } from "../../course/stages.ts"
 import { freePort } from "../../lib/ports.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { readSubmission } from "../../teach/grade/collect/read-submission.ts"
 import { childEnvironment, Clone, Terminal } from "../helpers/clone.ts"
 import { commit } from "../helpers/own-servers.ts"
 
 const clone = new Clone()
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 const answer = {
   "adapter.ts": read(`${capstone.solution}/adapter.ts`),
   "raft.ts": read(`${capstone.solution}/raft.ts`),

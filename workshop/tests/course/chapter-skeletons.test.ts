@@ -4,13 +4,13 @@ import { pathToFileURL } from "node:url"
 import { expect, test } from "vitest"
 import * as z from "zod"
 import { folder, fullStage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 
 const names = z.record(z.string(), z.unknown()).default({}).transform(Object.keys)
 const feature = z.object({ guards: names, handlers: names, triggers: names })
 
 async function partsOf(kind: "projects" | "solutions", chapter: string): Promise<z.infer<typeof feature>> {
-  const url = pathToFileURL(join(root, folder(kind, fullStage), `${chapter}.ts`))
+  const url = pathToFileURL(join(courseRoot, folder(kind, fullStage), `${chapter}.ts`))
   const exports = z.record(z.string(), z.unknown()).parse({ ...(await import(url.href)) })
 
   // The feature for reads is made by a function, which takes the length of a lease.

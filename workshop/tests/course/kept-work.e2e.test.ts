@@ -4,7 +4,7 @@ import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { git } from "../../lib/git.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { runToEnd } from "../helpers/clone.ts"
 import { commit, log, publish, read, skeletons, startClass, update, write, type Texts } from "./small-course.ts"
 
@@ -100,7 +100,7 @@ test.skipIf(process.platform === "win32")("an update writes all of its files, ev
     process.env.COMMAND_GROUP = String(process.pid)
     applyUpdate(${JSON.stringify(student)}, "${course}")`
   const args = ["--import", "tsx", "--input-type", "module", "--eval", script]
-  const result = await runToEnd(spawn(process.execPath, args, { cwd: root, detached: true }))
+  const result = await runToEnd(spawn(process.execPath, args, { cwd: courseRoot, detached: true }))
 
   expect(result).toMatchObject({ code: 0, err: "" })
   for (const path of paths) expect(read(student, path), path).toBe("corrected")

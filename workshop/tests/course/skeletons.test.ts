@@ -9,20 +9,24 @@ import { writeFiles } from "../../lib/files.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { findUnrecorded } from "../../teach/skeletons/unrecorded.ts"
 import { recordSkeletons } from "../../teach/skeletons/write-record.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { makeFolder } from "../helpers/folder.ts"
 
 const record = "workshop/lib/skeletons.txt"
 
 test("an answer in the plan is work, even if no code has been written", () => {
   const plan = "projects/03-planning/PLAN.md"
-  const sourceRoot = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)), [plan]: "My answer" })
+  const sourceRoot = makeFolder({
+    ...readSkeletons(),
+    [record]: readFileSync(join(courseRoot, record)),
+    [plan]: "My answer",
+  })
 
   expect(findUnrecorded(sourceRoot)).toEqual({ corrections: [], work: [plan] })
 })
 
 test("new, renamed and deleted files are corrections; a solution is recorded only if it is named", () => {
-  const sourceRoot = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(root, record)) })
+  const sourceRoot = makeFolder({ ...readSkeletons(), [record]: readFileSync(join(courseRoot, record)) })
   const four = "projects/04-the-log"
   const six = "projects/06-consensus"
   const work = [`${four}/helper.ts`, `${four}/index.ts`]

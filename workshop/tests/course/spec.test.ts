@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest"
 import { splitRequired } from "../../course/required.ts"
 import { parseHints, parseRules, readSpec } from "../../course/spec.ts"
 import { stages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { exportsDeclaredBy, rulesOf } from "../../test-runner/compile/declared-exports.ts"
 import { ruleProblems } from "../../teach/verify/judge.ts"
 import { makeResults, makeRule } from "../helpers/outcomes.ts"
@@ -80,7 +80,7 @@ describe("specs", () => {
     expect(parseHints(file)).toEqual([{ title: "a", rules: [3, 4, 5, 9], body: "text" }])
     for (const stage of stages) {
       expect(readSpec(stage).hints.length).toBeGreaterThan(2)
-      expect(readFileSync(join(root, readSpec(stage).path), "utf8")).not.toContain("<summary>Hint")
+      expect(readFileSync(join(courseRoot, readSpec(stage).path), "utf8")).not.toContain("<summary>Hint")
     }
   })
 })

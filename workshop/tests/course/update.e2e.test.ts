@@ -10,8 +10,8 @@ import { readKit } from "../../course/sealed/kit-info.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { git } from "../../lib/git.ts"
 import { recordSkeletons } from "../../teach/skeletons/write-record.ts"
-import { root } from "../../lib/root.ts"
-import { addLanguageSupport } from "../../test-runner/progress/language.ts"
+import { courseRoot } from "../../lib/roots.ts"
+import { addLanguageSupport } from "../../course/language-files.ts"
 import { SharedClone, Repository } from "../helpers/clone.ts"
 import { linkPackages } from "../helpers/copy-course.ts"
 import { wordsOf } from "../docs/shell.ts"
@@ -36,7 +36,7 @@ const substitutions: Readonly<Record<string, string>> = {
  * @returns their output
  */
 async function followGuide(heading: string, person: Repository, ...options: readonly string[]): Promise<string> {
-  const sections = readFileSync(join(root, "docs/teach/kit.md"), "utf8").split(/^## /m)
+  const sections = readFileSync(join(courseRoot, "docs/teach/kit.md"), "utf8").split(/^## /m)
   const section = sections.find((text) => text.startsWith(heading))
   const commands = section?.match(/(?<=^\$ ).*/gm) ?? []
   expect(commands).not.toEqual([])

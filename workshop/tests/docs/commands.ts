@@ -5,11 +5,11 @@ import { CommanderError } from "commander"
 import { vi } from "vitest"
 import type { Document } from "../../book/markdown.ts"
 import { createProgram } from "../../cli/program.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { commandsIn, shellProblem, wordsOf } from "./shell.ts"
 import { edition } from "../../bin/main.ts"
 
-const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: object }
+const { scripts } = JSON.parse(readFileSync(join(courseRoot, "package.json"), "utf8")) as { scripts: object }
 
 /** Thrown instead of running a command. */
 const wouldRun = new Error("the command would run")

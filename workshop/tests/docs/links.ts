@@ -1,7 +1,7 @@
 /** Checks the links and pictures in the documents. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import type { Document } from "../../book/markdown.ts"
 import { targetOf } from "../../book/pages.ts"
 
@@ -9,7 +9,7 @@ import { targetOf } from "../../book/pages.ts"
  * Finds broken links within the repository.
  * @returns a line for each, with its location and how to fix it
  */
-export function linkProblems(documents: readonly Document[], base = root): readonly string[] {
+export function linkProblems(documents: readonly Document[], base = courseRoot): readonly string[] {
   const problems: string[] = []
 
   for (const { path, links, pictures } of documents) {

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect } from "vitest"
 import { parseDocument, type Document } from "../../book/markdown.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { isUpdating } from "../helpers/updating.ts"
 import { normalizeOutput, patternOf, type Example, type runExample } from "./examples.ts"
 
@@ -66,7 +66,7 @@ function outputIn(fence: Fence): string {
 /** Replaces an example's output in its document. */
 function rewriteExample({ location, shown }: Example, printed: string): void {
   const [path = "", oldLine] = location.split(":")
-  const file = join(root, path)
+  const file = join(courseRoot, path)
   const text = readFileSync(file, "utf8")
 
   // An earlier block of the file may have changed its length, so the line number is only a guide.

@@ -8,7 +8,7 @@ import { expect, test } from "vitest"
 import { parseDocument } from "../../book/markdown.ts"
 import { deckNames, decksFolder } from "../../teach/slides/decks.ts"
 import { freePort } from "../../lib/ports.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
 import { freeClusterPort } from "../helpers/cluster-port.ts"
 import { becameLeader } from "../helpers/text.ts"
@@ -17,7 +17,7 @@ const clone = new Clone()
 
 const decks = deckNames().map((name) => {
   const path = `${decksFolder}/${name}.md`
-  return parseDocument(path, readFileSync(join(root, path), "utf8"))
+  return parseDocument(path, readFileSync(join(courseRoot, path), "utf8"))
 })
 
 /** The commands in the notes, except those that `examples.e2e.test.ts` runs. */

@@ -1,6 +1,6 @@
 /** Writes the code of a student's that some of the documents' commands need, into a clone that has the skeletons. */
 import { fullStage, parseStages, stages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
 import type { Repository } from "../helpers/clone.ts"
@@ -18,7 +18,7 @@ export function writeWithBug(student: Repository, id: string): void {
  *   but in project 11, whose chapters can be written in any order, only those for the same file
  */
 export function writeUpToExperiment(student: Repository, id: string): void {
-  const all = changesInDiff(root, experimentsDiff)
+  const all = changesInDiff(courseRoot, experimentsDiff)
   const experiment = all.find((change) => change.id === id)
   if (!experiment) throw new Error(`${experimentsDiff} has no entry ${id}`)
 

@@ -7,20 +7,20 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { CrossingEvent } from "../../../projects/02-traffic-light/contract.ts"
 import { initial, lights, step, type CrossingState } from "../../../solutions/02-traffic-light/crossing.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { findDifference } from "../../../docs/tla/find-difference.ts"
 import { applyEdits, type Edit } from "../../test-runner/suite/mutants.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { runExample } from "./examples.ts"
 
-const read = (file: string): string => readFileSync(join(root, "docs/tla", file), "utf8")
+const read = (file: string): string => readFileSync(join(courseRoot, "docs/tla", file), "utf8")
 
 /** Runs the first `quint run` that a page shows, on a changed copy of its specification. */
 async function runChanged(page: string, edits: readonly Edit[], moreInvariants = ""): Promise<string> {
   const [, file = "", options = ""] = /npx quint run docs\/tla\/(\S+) (.*)/.exec(page) ?? []
   const folder = makeFolder({ [file]: applyEdits(read(file), edits, file) })
 
-  const { printed } = await runExample(`npx quint run "${join(folder, file)}" ${options} ${moreInvariants}`, root)
+  const { printed } = await runExample(`npx quint run "${join(folder, file)}" ${options} ${moreInvariants}`, courseRoot)
   return printed
 }
 

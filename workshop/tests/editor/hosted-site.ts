@@ -2,7 +2,7 @@
 import { join } from "node:path"
 import { filesIn, inFolder, readFiles } from "../../lib/files.ts"
 import { freePort } from "../../lib/ports.ts"
-import { stateFolder } from "../../lib/root.ts"
+import { stateFolder } from "../../lib/roots.ts"
 import type { After } from "../../lib/clean-up.ts"
 import { missingPagePath, serve } from "../../web/http-server.ts"
 

@@ -5,7 +5,7 @@ import { folder, type Stage } from "../../course/stages.ts"
 import { isEditable } from "../../course/editor-projects.ts"
 import type { Texts } from "../../editor/protocol.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { applyEdits, type Bug } from "../../test-runner/suite/mutants.ts"
 import { changesInDiff, experimentsDiff } from "../../teach/verify/changes.ts"
 import { studentFile } from "../helpers/student-work.ts"
@@ -25,7 +25,7 @@ export function solved(stage: Stage, { edits }: Pick<Bug, "edits"> = { edits: []
 
   const files = typeScriptFilesIn(solution).map((path) => {
     const inFile = edits.filter(({ file = "index.ts" }) => path === `${solution}/${file}`)
-    const text = applyEdits(readText(`${root}/${path}`), inFile, path)
+    const text = applyEdits(readText(`${courseRoot}/${path}`), inFile, path)
     return [path.replace("solutions/", "projects/"), text.replaceAll("../projects/", "")] as const
   })
   return Object.fromEntries(files.filter(([path]) => isEditable(path)))
@@ -33,7 +33,7 @@ export function solved(stage: Stage, { edits }: Pick<Bug, "edits"> = { edits: []
 
 /** @param id  an entry of `tests/verification/experiments.diff`. The project's entries before it are applied too */
 export function atExperiment(id: string): Texts {
-  const all = changesInDiff(root, experimentsDiff)
+  const all = changesInDiff(courseRoot, experimentsDiff)
   const experiment = all.find((change) => change.id === id)
   if (!experiment) throw new Error(`${experimentsDiff} has no entry ${id}`)
 

@@ -5,7 +5,7 @@ import { expect, onTestFinished, vi } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { parseStage } from "../../course/stages.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { freePorts, LocalCluster, serverNames } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
@@ -148,7 +148,7 @@ export function flipBit(file: string, text: string): void {
 
 /** Returns the commands in the numbered steps under a heading in docs/reference/operating.md. */
 function documentedCommands(heading: string): readonly string[] {
-  const page = readFileSync(join(root, "docs/reference/operating.md"), "utf8")
+  const page = readFileSync(join(courseRoot, "docs/reference/operating.md"), "utf8")
   const section = page.split("\n## ").find((text) => text.startsWith(`${heading}\n`))
   const steps = section?.match(/^\d+\. .*/gm) ?? []
 

@@ -13,7 +13,7 @@ import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { freePort } from "../../lib/ports.ts"
 import { repliesIn } from "../../lib/replies.ts"
 import { parseStage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { LocalCluster } from "../../raft/cluster/local-cluster.ts"
 import { pipeline } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
@@ -135,7 +135,7 @@ function referenceStarter(project: 10 | 11, ...flags: Argv): Start {
   return clusterStarter(async () => [...(await programOf(project)), ...flags])
 }
 
-const python = join(root, "solutions/python")
+const python = join(courseRoot, "solutions/python")
 const pythonServer = ["python3", "-B", join(python, "the_system.py")]
 
 const servers: Readonly<Record<string, Start>> = {

@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from "node:path"
 import { expect, onTestFinished } from "vitest"
 import * as z from "zod"
 import { filesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { childEnvironment, runToEnd } from "./clone.ts"
 
 const byName = z.record(z.string(), z.string())
@@ -35,12 +35,12 @@ export class Exported {
     for (const name of Object.keys({ ...dependencies, ...devDependencies })) {
       const link = join(this.path, "node_modules", name)
       mkdirSync(dirname(link), { recursive: true })
-      symlinkSync(join(root, "node_modules", name), link, "junction")
+      symlinkSync(join(courseRoot, "node_modules", name), link, "junction")
     }
   }
 
   start(command: string): ChildProcess {
-    const PATH = [join(root, "node_modules/.bin"), process.env.PATH].join(delimiter)
+    const PATH = [join(courseRoot, "node_modules/.bin"), process.env.PATH].join(delimiter)
     return spawn(command, { shell: true, cwd: this.path, env: { ...childEnvironment(), PATH } })
   }
 

@@ -1,12 +1,12 @@
 /** Turns what a tool says about a wrong input into a text that a snapshot can hold. */
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { screen } from "./text.ts"
 
 /** Writes `FOLDER` for each path that `makeFolder` has returned. */
 function withoutTempFolders(text: string): string {
   return text
-    .replaceAll(root, "")
+    .replaceAll(courseRoot, "")
     .replaceAll("\\", "/")
     .replace(/\/?\.workshop\/trees\/[^/\s]+\/folder/g, "FOLDER")
 }

@@ -1,7 +1,7 @@
 /** Runs `workshop …` in the test's own process, and checks what it prints. */
 import { stripVTControlCharacters } from "node:util"
 import { expect, vi } from "vitest"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { sceneStorage } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"
 import { main } from "../../bin/main.ts"
@@ -87,6 +87,6 @@ export const tooFewTries = /Too little was tested: [^✔]* too few to mean much/
 /** Splits a command into its words. The path of this repository stays whole, even if it has a space. */
 export function splitAtSpaces(command: string): readonly string[] {
   const placeholder = "<root>"
-  const words = command.replaceAll(root, placeholder).split(" ")
-  return words.filter((word) => word !== "").map((word) => word.replaceAll(placeholder, root))
+  const words = command.replaceAll(courseRoot, placeholder).split(" ")
+  return words.filter((word) => word !== "").map((word) => word.replaceAll(placeholder, courseRoot))
 }

@@ -8,7 +8,7 @@ import { join, posix } from "node:path"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { filesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { codeSourceFor, subjectFromFiles, type CodeSource } from "../../test-runner/compile/code-source.ts"
 import { applyEdits, type Edit } from "../../test-runner/suite/mutants.ts"
@@ -16,7 +16,7 @@ import { applyEdits, type Edit } from "../../test-runner/suite/mutants.ts"
 /** Its files end in `.txt`, so that our compiler, linter and formatter leave them as the student wrote them. */
 const workFolder = "tests/verification/student-work"
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 
 /**
  * The files that the student has written, by their paths in `projects/`.

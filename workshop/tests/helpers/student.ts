@@ -3,7 +3,7 @@ import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, expect } from "vitest"
 import { backupsFolder } from "../../course/backups.ts"
-import { root, stateFolder } from "../../lib/root.ts"
+import { courseRoot, stateFolder } from "../../lib/roots.ts"
 import { checkout } from "./copy-course.ts"
 import { makeUpResults, type MadeUpResults } from "./made-up-suites.ts"
 import { exitCodes, runInProcess, splitAtSpaces } from "./run-here.ts"
@@ -16,8 +16,9 @@ import { Workspace } from "./workspace.ts"
  */
 export class Student extends Workspace {
   constructor() {
-    if (root === checkout) throw new Error("a Student would overwrite projects/ here: name the file *.slow.test.ts")
-    super(root)
+    if (courseRoot === checkout)
+      throw new Error("a Student would overwrite projects/ here: name the file *.slow.test.ts")
+    super(courseRoot)
 
     afterEach(() => {
       this.restoreSkeletons()

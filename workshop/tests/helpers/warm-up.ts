@@ -5,7 +5,7 @@ import { execFileSync, spawnSync } from "node:child_process"
 import { delimiter, dirname } from "node:path"
 import { makeTempFolder } from "#host/temp-folders"
 import { stages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { bundleSuite } from "../../test-runner/bundle/bundle-suite.ts"
 
 export async function setup(): Promise<void> {
@@ -15,7 +15,7 @@ export async function setup(): Promise<void> {
 
   // Bundle the CLI, by running it once, and the suites. Every `Clone` copies these bundles, and would otherwise build
   // them for itself.
-  execFileSync(process.execPath, ["workshop/bin/workshop.js", "--version"], { cwd: root })
+  execFileSync(process.execPath, ["workshop/bin/workshop.js", "--version"], { cwd: courseRoot })
   for (const stage of stages) await bundleSuite(stage)
 }
 

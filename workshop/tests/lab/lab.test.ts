@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import { describeViolation } from "../../lab/verdict/wording.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { findBug, changedRafts, findChangedRaft } from "../../raft/loader/changed-rafts.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { loadFullRaft, loadMutantRaft, loadRaft, loadTesting } from "../../raft/loader/loader.ts"
@@ -182,7 +182,7 @@ test("a scene without reads does not need chapter 5 of project 11", async () => 
     export const reads = () => ({ name: "reads", triggers: { fail } })
     export const leaseFor = fail`
 
-  const edit = { find: readFileSync(join(root, path), "utf8"), replace: stubs }
+  const edit = { find: readFileSync(join(courseRoot, path), "utf8"), replace: stubs }
   const unwritten = await loadFullRaft({ ...referenceSource, edits: { [path]: [edit] } })
   const stepRecords = new SceneReplayer(testing, unwritten).play(3, parseActions(`${elected} h1 k1 g1`))
 

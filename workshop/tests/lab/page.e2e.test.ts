@@ -7,7 +7,7 @@ import { join } from "node:path"
 import type { Page } from "playwright-core"
 import { expect } from "vitest"
 import { raftStages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { fromLink } from "../../raft/scenes/scene.ts"
 import { accessibilityProblems, browserTest } from "../helpers/browser.ts"
 import { Clone, Terminal } from "../helpers/clone.ts"
@@ -41,7 +41,7 @@ function save(path: string, text: string): void {
 /** Gives the student a correct project 5 that sends entries only with its heartbeats. */
 function writeLazyReplication(): void {
   const code = readFileSync(
-    join(root, "tests/05-log-replication/verification/alternatives/on-heartbeats-only/index.ts"),
+    join(courseRoot, "tests/05-log-replication/verification/alternatives/on-heartbeats-only/index.ts"),
     "utf8",
   )
   save(replication, code.replaceAll("../../../../projects/", "../"))

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { format, resolveConfig } from "prettier"
 import { expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { carry } from "../../maintenance/carry/carry.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 import { allChanges, changesInDiff } from "../../teach/verify/changes.ts"
@@ -45,7 +45,7 @@ function editedTexts(sourceRoot: string, path: string): ReadonlyMap<string, stri
 }
 
 async function prettify(text: string): Promise<string> {
-  const config = await resolveConfig(join(root, election))
+  const config = await resolveConfig(join(courseRoot, election))
   return await format(text, { ...config, parser: "babel-ts" })
 }
 

@@ -9,7 +9,7 @@ import { documents, targetOf } from "../../book/pages.ts"
 import { drawPicture } from "../../maintenance/pictures/draw.ts"
 import { currentPictures, replayOnReference } from "../../maintenance/pictures/pictures.ts"
 import { filesIn, writeFiles } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { sceneMenu } from "../../raft/scenes/scene-menu.ts"
 import { findScene } from "../../raft/scenes/saved-scenes.ts"
 import { parseActions } from "../../raft/scenes/notation.ts"
@@ -21,13 +21,13 @@ test("every picture shows what its scene does on the reference (to update them: 
   const current = await currentPictures()
 
   if (isUpdating()) {
-    for (const path of pictureFiles().filter((file) => !current.has(file))) rmSync(join(root, path))
-    writeFiles(root, current)
+    for (const path of pictureFiles().filter((file) => !current.has(file))) rmSync(join(courseRoot, path))
+    writeFiles(courseRoot, current)
   }
 
   const files = pictureFiles()
   expect(files).toEqual([...current.keys()].toSorted())
-  expect(files.filter((path) => readFileSync(join(root, path), "utf8") !== current.get(path))).toEqual([])
+  expect(files.filter((path) => readFileSync(join(courseRoot, path), "utf8") !== current.get(path))).toEqual([])
 })
 
 test("every picture is used, and every scene is in the lab's menu", () => {

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeEach, describe, expect, test } from "vitest"
 import { writeFiles } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { referenceSubmission } from "../../teach/grade/run/reference-submission.ts"
 import { tryTogether, type StudentOutcome } from "../../teach/together/together.ts"
 import { bubblewrap, replaceBubblewrap } from "../helpers/bubblewrap.ts"
@@ -25,7 +25,7 @@ describe.runIf(process.platform === "linux")("where bubblewrap is refused", () =
   })
 
   test("the example class runs, but not a copy of it", async () => {
-    const example = join(root, "docs/teach/class")
+    const example = join(courseRoot, "docs/teach/class")
     await expectSuccess(`grade ${example} 4 --course ${makeFolder()}`, "7.5 of 10")
 
     const copy = makeFolder({ "ada/index.ts": readFileSync(join(example, "ada/index.ts")) })
@@ -58,7 +58,7 @@ test.runIf(bubblewrap)("a submission does not inherit a file that grade's caller
     throw new Error("it has tried")`
   const source = makeFolder({ "eve/projects/04-the-log/index.ts": attack })
 
-  const grade = [process.execPath, join(root, "workshop/bin/workshop.js"), "grade", source, "4", "--no-course"]
+  const grade = [process.execPath, join(courseRoot, "workshop/bin/workshop.js"), "grade", source, "4", "--no-course"]
   const { stdout } = spawnSync("bash", ["-c", '"$@" 200>"$0"', lock, ...grade], { encoding: "utf8" })
 
   expect(stdout).toContain("it has tried")

@@ -7,7 +7,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest"
 import { optionalRules, isOptional } from "../../course/required.ts"
 import { readSpec } from "../../course/spec.ts"
 import { folder, logStage, parseStage, stages, type Stage } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { editsIn, type CodeSource } from "../../test-runner/compile/code-source.ts"
 import { codeSourceOf } from "../../test-runner/bundle/load-mutants.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
@@ -21,7 +21,7 @@ import { onlyTests } from "../helpers/fixtures.ts"
 import { makeFolder } from "../helpers/folder.ts"
 import { editedStudentWork } from "../helpers/student-work.ts"
 
-const changesIn = (path: string) => parseMutants(readFileSync(join(root, path), "utf8"), path)
+const changesIn = (path: string) => parseMutants(readFileSync(join(courseRoot, path), "utf8"), path)
 
 /**
  * Typical student mistakes: changes to the reference solutions, each with a test that must fail and its expected

@@ -6,12 +6,12 @@ import { capstone } from "../../course/capstone.ts"
 import { reviewOf } from "../../course/reviews.ts"
 import { folder, stages, type Stage } from "../../course/stages.ts"
 import { typeScriptFilesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { parseDocument } from "../../book/markdown.ts"
 import { loadMutants } from "../../test-runner/bundle/load-mutants.ts"
 import { applyEdits } from "../../test-runner/suite/mutants.ts"
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 const withoutSpaces = (code: string): string => code.replace(/\s/g, "")
 
 const stagesOfTheDays = stages.filter(({ days }) => days.length > 0)

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
 import { stages } from "../../course/stages.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { deckNames, partNames, slidesOf, withoutNotes, type Slide } from "../../teach/slides/decks.ts"
 import { parseGroupStep } from "../../teach/slides/group-lines.ts"
 import { parseHead, parseStep } from "../../teach/slides/message-lines.ts"
@@ -15,7 +15,7 @@ const talks = deckNames().filter((name) => !days.includes(name) && name !== "han
 /** Every slide that is shown on a screen, once. */
 const slides = [...days, ...talks].flatMap((name) => slidesOf(name).filter(({ deck }) => deck === name))
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 const shownText = ({ text }: Slide): string => withoutNotes(text)
 const minutesOf = (part: readonly Slide[]): number => part.reduce((sum, { minutes }) => sum + minutes, 0)
 const locationsOf = (found: readonly Slide[]): string[] => found.map(({ deck, title }) => `${deck}: ${title}`)

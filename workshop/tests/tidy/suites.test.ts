@@ -5,13 +5,13 @@ import { expect, test } from "vitest"
 import { groupOf } from "../../course/required.ts"
 import { folder, stages } from "../../course/stages.ts"
 import { filesIn } from "../../lib/files.ts"
-import { root } from "../../lib/root.ts"
+import { courseRoot } from "../../lib/roots.ts"
 import { testFilesOf } from "../../test-runner/bundle/bundle-suite.ts"
 import { byId } from "../../test-runner/run/outcome.ts"
 import { SuiteRunner } from "../../test-runner/run/suite-runner.ts"
 import { scoredMutants } from "../../test-runner/bundle/scored-mutants.ts"
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 
 /** An id in a call of `test`, in a safety test, or in a table's heading. */
 const writtenId = /(?<=\btest\(\s*"|\bid: "|^ +)\d+[a-z]\.\d+(?="| \[rules? )/gm

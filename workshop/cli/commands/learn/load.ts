@@ -6,7 +6,7 @@ import { isShipped, withUnixLines } from "../../../course/skeletons.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { readArchive } from "../../../course/work-archive.ts"
 import { writeFiles } from "../../../lib/files.ts"
-import { root } from "../../../lib/root.ts"
+import { workRoot } from "../../../lib/roots.ts"
 import { print } from "../../../lib/text/output.ts"
 import { count } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
@@ -25,14 +25,14 @@ export function load(archive: string): void {
     const replaced = replacedWork.filter((path) => belongsTo(stage, path))
     if (replaced.length > 0) backUp(stage, filesToBackUp(stage, replaced))
   }
-  writeFiles(root, changes)
+  writeFiles(workRoot, changes)
 
   if (changes.length === 0) print(`The clone has everything in ${archive} already.`)
   else print([`Loaded ${count(changes.length, "file")}:`, ...changes.map(([path]) => `  ${path}`)].join("\n"))
 }
 
 function textInClone(path: string): string | undefined {
-  const file = join(root, path)
+  const file = join(workRoot, path)
   return existsSync(file) ? withUnixLines(readFileSync(file, "utf8")) : undefined
 }
 

@@ -5,7 +5,7 @@ import { courseTitle } from "../../../web/navigation.ts"
 import { isComplete, splitRequired, formatProgress } from "../../../course/required.ts"
 import { skippedProjects } from "../../../course/skipped-projects.ts"
 import { isAvailable } from "../../../course/sealed/kit-commands.ts"
-import { hasReference } from "../../../course/sealed/kit-info.ts"
+import { hasReference, kit } from "../../../course/sealed/kit-info.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { savedResult } from "../../../test-runner/progress/saved-results.ts"
 import {
@@ -28,6 +28,7 @@ import { findStoppingPoint, type StoppingPoint } from "../../../test-runner/diag
 import { formatHowToResume } from "../../report/resume.ts"
 import { reviewOf } from "../../../course/reviews.ts"
 import { formatOwnServerOffer, isOwnServerDue } from "../../report/own-server.ts"
+import { isOwnRepository, shownPath } from "../../../lib/roots.ts"
 
 /** The width of the overview's left column. */
 const labelWidth = 25
@@ -96,7 +97,7 @@ function formatPages(current: Stage | undefined, point: StoppingPoint | undefine
   const lesson = point && (point.step ?? readSpec(current)).path
 
   const lines: string[] = []
-  if (review) lines.push(formatSuggestion(`The review of project ${finished.n}:`, cyan(review)))
+  if (review) lines.push(formatSuggestion(`The review of project ${finished.n}:`, cyan(shownPath(review))))
   if (lesson) lines.push(formatSuggestion("The lesson:", cyan(lesson)))
 
   const step = point ? point.step?.numberedStep : "1"
@@ -129,6 +130,8 @@ function formatSuggestions(current: Stage | undefined): readonly string[] {
 
   suggest("Read it in your browser:", cyan("npx workshop book"))
   if (hasStartedNothing()) {
+    if (!kit && !isOwnRepository)
+      suggest("Studying on your own?", `${cyan("npx workshop init ../my-raft")} ${dim("makes your own repository")}`)
     suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
     suggest("Using a coding assistant?", `${cyan("npx workshop tutor")} ${dim("asks it to teach, not to solve")}`)
   }

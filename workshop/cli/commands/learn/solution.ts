@@ -9,6 +9,7 @@ import { bold, cyan, dim } from "../../../lib/text/style.ts"
 import { solutionIn } from "../../../test-runner/progress/language.ts"
 import { namedStage } from "../../../test-runner/progress/progress.ts"
 import { formatReview } from "../../report/completion.ts"
+import { shownPath } from "../../../lib/roots.ts"
 
 export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   const stage = namedStage(n)
@@ -23,7 +24,7 @@ export async function solution(n: string, { yes }: Consent): Promise<boolean> {
   process.stdout.write(
     [
       bold(`The reference solution for project ${n}`),
-      ...files.map((file) => `  ${cyan(file)}`),
+      ...files.map((file) => `  ${cyan(shownPath(file))}`),
       dim("Yours may look different: any solution that passes the suite is correct."),
       ...formatReview(stage),
     ].join("\n") + "\n",

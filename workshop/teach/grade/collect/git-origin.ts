@@ -8,7 +8,7 @@ import { join, resolve, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import { realPlaceOf } from "../../../lib/files.ts"
 import { git, reasonOf, tryGit } from "../../../lib/git.ts"
-import { stateFolder } from "../../../lib/root.ts"
+import { stateFolder } from "../../../lib/roots.ts"
 import { readGitFile } from "./read-submission.ts"
 import { isStudentsFile, workshopFolders } from "./upload.ts"
 

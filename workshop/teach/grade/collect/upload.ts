@@ -7,7 +7,7 @@ import { basename, join, posix } from "node:path"
 import { isStudentTest } from "../../../course/project-files.ts"
 import { filesIn, hasCode, hashFiles } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { formatSome, messageOf, oneLine } from "../../../lib/text/style.ts"
 import { isWanted } from "../../../test-runner/sandbox/graded-files.ts"
 import { listFolder, type SubmittedFile } from "./unpack.ts"
@@ -114,6 +114,6 @@ function isUnchangedWorkshopFile({ path, size, read }: SubmittedFile): boolean {
   const [top = ""] = path.split("/")
   if (read === null || !workshopFilesIn(top).has(path)) return false
 
-  const original = readFileSync(join(root, path))
+  const original = readFileSync(join(courseRoot, path))
   return original.length === size && original.equals(read())
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { ComponentChildren, VNode } from "preact"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { formatDocument, Styles } from "../../../web/document.tsx"
 import { courseTitle } from "../../../web/navigation.ts"
 import { standaloneStyles } from "../../../web/page-files.ts"
@@ -12,7 +12,7 @@ import { formatRules } from "./safety.ts"
 import type { TestRecord } from "../facts/test-record.ts"
 
 export function pageStyles(): string {
-  return standaloneStyles() + readFileSync(join(root, "workshop/teach/grade/out/report.css"), "utf8")
+  return standaloneStyles() + readFileSync(join(courseRoot, "workshop/teach/grade/out/report.css"), "utf8")
 }
 
 interface PageOptions {

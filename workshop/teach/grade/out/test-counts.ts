@@ -6,7 +6,7 @@ import { importedStages } from "../../../course/imported-stages.ts"
 import { countPassed } from "../../../course/required.ts"
 import type { Stage } from "../../../course/stages.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { count, formatList, formatSome } from "../../../lib/text/style.ts"
 import type { TestRecord } from "../facts/test-record.ts"
 import { loadErrorIn, requiredAndOptionalIn } from "../run/test-records.ts"
@@ -33,7 +33,7 @@ export function describeCounts(verdict: Verdict, project: GradedProject, setting
   ]
 }
 
-const buildsOnEarlierProjects = memoize((stage: Stage) => importedStages(stage, root, "solutions").length > 0)
+const buildsOnEarlierProjects = memoize((stage: Stage) => importedStages(stage, courseRoot, "solutions").length > 0)
 
 /** Says why `workshop test` can show another count for the same files. */
 export function describeDifferencesAtHome(stage: Stage, verdict: Verdict, settings: Settings): readonly string[] {

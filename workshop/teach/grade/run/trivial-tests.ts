@@ -8,7 +8,7 @@ import * as z from "zod"
 import { groupOf } from "../../../course/required.ts"
 import { folder, type Stage } from "../../../course/stages.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 
 const testIds = z.array(z.string())
 
@@ -26,7 +26,7 @@ const schema = z.strictObject({
 })
 
 const readTrivialTests = memoize((stage: Stage) => {
-  const file = join(root, folder("tests", stage), "verification/trivial-tests.json")
+  const file = join(courseRoot, folder("tests", stage), "verification/trivial-tests.json")
   const json: unknown = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {}
   return schema.parse(json)
 })

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"
 import { formatProjects, stages, type Stage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { formatSome } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { readText } from "../../text-files.ts"
@@ -119,7 +119,7 @@ export function isCourse(folder: string): boolean {
 function formatDefaultSettings(): string {
   const projects = stages.map((stage) => `  ${stage.n}: { points: ${defaultPoints(stage)} }`)
 
-  return readFileSync(join(root, "workshop/teach/grade/settings/course.yaml.in"), "utf8")
+  return readFileSync(join(courseRoot, "workshop/teach/grade/settings/course.yaml.in"), "utf8")
     .replace("TIME_ZONE", machineTimeZone())
     .replace("SUITES", formatSuitesSetting())
     .replace("PROJECTS", projects.join("\n"))

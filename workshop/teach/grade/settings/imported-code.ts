@@ -7,14 +7,14 @@ import * as z from "zod"
 import { isFile, join, readText } from "#host/files"
 import { isWrittenByStudents, skeletonOf } from "../../../course/skeletons.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 
 /** A file's text, or "" if there is none. The instructor's own work in `projects/` is replaced by its skeleton. */
 export const shippedText = memoize((path: string): string => {
   const isOwnWork = path.startsWith("projects/") && isWrittenByStudents(path)
-  if (!isOwnWork && !isFile(join(root, path))) return ""
+  if (!isOwnWork && !isFile(join(courseRoot, path))) return ""
 
-  const text = isOwnWork ? skeletonOf(path) : readText(join(root, path))
+  const text = isOwnWork ? skeletonOf(path) : readText(join(courseRoot, path))
   return text.replaceAll("\r\n", "\n")
 })
 

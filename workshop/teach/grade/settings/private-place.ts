@@ -5,14 +5,14 @@ import { kitFile } from "../../../course/stages.ts"
 import { realPlaceOf } from "../../../lib/files.ts"
 import { git, tryGit } from "../../../lib/git.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 
 const publishedFolders = ["", "docs", "projects", "solutions", "tests", "workshop"]
 
 /** @returns `undefined` if the folder is outside the clone */
 function pathInClone(folder: string): string | undefined {
-  const path = relative(realpathSync(root), realPlaceOf(resolve(folder)))
+  const path = relative(realpathSync(courseRoot), realPlaceOf(resolve(folder)))
   const isOnAnotherDrive = isAbsolute(path)
   return path.split(sep)[0] === ".." || isOnAnotherDrive ? undefined : path.replaceAll(sep, "/")
 }
@@ -45,11 +45,11 @@ function ancestorsOf(path: string): readonly string[] {
   return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))]
 }
 
-const isClone = (): boolean => existsSync(join(root, ".git"))
+const isClone = (): boolean => existsSync(join(courseRoot, ".git"))
 
 /** One command opens the course many times, and starting git takes longer than the rest of that. */
 const hasTrackedFiles = memoize(
-  (path: string) => isClone() && Boolean(tryGit(root, ["ls-files", "--", `:(literal)${path}`])),
+  (path: string) => isClone() && Boolean(tryGit(courseRoot, ["ls-files", "--", `:(literal)${path}`])),
 )
 
 /** Has the clone's git ignore a course folder. A `.gitignore` in it would hide it from its own repository too. */
@@ -59,9 +59,9 @@ export function hideFromGit(folder: string): void {
 }
 
 const exclude = memoize((path: string): true => {
-  if (tryGit(root, ["check-ignore", "--quiet", "--", path]) !== undefined) return true
+  if (tryGit(courseRoot, ["check-ignore", "--quiet", "--", path]) !== undefined) return true
 
-  const file = resolve(root, git(root, ["rev-parse", "--git-path", "info/exclude"]))
+  const file = resolve(courseRoot, git(courseRoot, ["rev-parse", "--git-path", "info/exclude"]))
   mkdirSync(dirname(file), { recursive: true })
   appendFileSync(file, `\n/${path.replace(/[\\*?[ ]/g, "\\$&")}\n`)
   return true

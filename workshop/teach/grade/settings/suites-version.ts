@@ -7,7 +7,7 @@ import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles } from "../../../lib/files.ts"
 import { tryGit } from "../../../lib/git.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { inputsOfSuite, inputsOfSupport } from "./suite-inputs.ts"
 
 /** A folder of `tests/`: a project's suite, or the shared helpers, whose own digest matters only to private tests. */
@@ -29,7 +29,7 @@ export const digestInClone = memoize((folder: SuiteFolder) => hashFiles(inputsOf
 /** The files that the version depends on. */
 export function filesOfSuites(): readonly string[] {
   const names = new Set(suiteFolders.flatMap((folder) => [...inputsOf(folder).keys()]))
-  return [...names].filter((name) => isFile(join(root, name)))
+  return [...names].filter((name) => isFile(join(courseRoot, name)))
 }
 
 /** The folders whose helpers or reference solution a private test names, as in `#tests/support/inputs.ts`. */
@@ -37,7 +37,7 @@ export function suiteFoldersNamedIn(code: string): readonly SuiteFolder[] {
   return suiteFolders.filter((folder) => code.includes(folder === "support" ? "tests/support/" : `/${folder.name}`))
 }
 
-export const commitOfClone = (): string | undefined => tryGit(root, ["rev-parse", "--short", "HEAD"])
+export const commitOfClone = (): string | undefined => tryGit(courseRoot, ["rev-parse", "--short", "HEAD"])
 
 /** The value of `suites` for this clone. The commit is only there to tell people what to check out. */
 export function formatSuitesSetting(): string {

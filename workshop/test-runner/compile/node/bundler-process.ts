@@ -60,7 +60,7 @@ export class BundlerProcess {
 }
 
 /** The bundler for code that we trust. It is loaded late, since most processes that import this bundle nothing. */
-export const ordinaryBundler = new BundlerProcess(() => import("esbuild"))
+export const ordinaryBundler = new BundlerProcess(async () => (await import("esbuild")).default)
 
 /** Whether an error says that esbuild's process has died. */
 const hasDied = (error: unknown): boolean => error instanceof Error && error.message.startsWith("The service")

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process"
 import { existsSync, mkdirSync } from "node:fs"
 import { expect, onTestFinished, test } from "vitest"
 import { makeTempFolder, removeTempFolder } from "#host/temp-folders"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 
 test("the folders of killed processes are removed, but not those of another machine that shares the clone", async () => {
   const unusedPid = 2 ** 30
@@ -14,7 +14,7 @@ test("the folders of killed processes are removed, but not those of another mach
 
   // Only a process's first folder causes the clean-up.
   const script = 'import("#host/temp-folders").then(({ makeTempFolder }) => makeTempFolder("test"))'
-  execFileSync(process.execPath, ["--import", "tsx", "--eval", script], { cwd: root })
+  execFileSync(process.execPath, ["--import", "tsx", "--eval", script], { cwd: courseRoot })
 
   expect([ofKilledProcess, ofOtherMachine].map((folder) => existsSync(folder))).toEqual([false, true])
 })

@@ -11,7 +11,7 @@ import { makeTempFolder } from "#host/temp-folders"
 import type { Violation } from "../../../../projects/08-testing/contract.ts"
 import { commandIn } from "../../../languages/pipe/command.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { loadProgram } from "../../../raft/scenes/load-raft.ts"
 import { findScene } from "../../../raft/scenes/saved-scenes.ts"
 import { openProgram, type ProgramChoice } from "../../../raft/program/index.ts"
@@ -41,7 +41,7 @@ export const runWithProgram = (
   output: string | RegExp,
 ): Promise<string> => expectExit(words, code, output, (...args) => runInProcess(...args, "--program", program))
 
-const [pythonName = ""] = commandIn(join(root, "workshop/languages/python"))
+const [pythonName = ""] = commandIn(join(courseRoot, "workshop/languages/python"))
 const hasPython = isInstalled(pythonName, "--version")
 
 /** The command for the Python adapter, with edits. */
@@ -49,8 +49,8 @@ export function pythonAdapter({ skip }: TestContext, ...edits: readonly Edit[]):
   skip(!hasPython, "needs Python")
 
   const folder = makeFolder()
-  cpSync(join(root, "workshop/tests/raft/program/compacting.py"), join(folder, "compacting.py"))
-  copyWith(join(root, "docs/adapters/python"), folder, edits)
+  cpSync(join(courseRoot, "workshop/tests/raft/program/compacting.py"), join(folder, "compacting.py"))
+  copyWith(join(courseRoot, "docs/adapters/python"), folder, edits)
   return `${pythonName} "${join(folder, "adapter.py")}"`
 }
 
@@ -82,7 +82,7 @@ const buildEtcd = memoize((): string => {
     GOPATH: gopath + delimiter + debianGoPath,
   }
 
-  execFileSync("go", ["build", "-o", program, "./docs/adapters/go"], { cwd: root, env })
+  execFileSync("go", ["build", "-o", program, "./docs/adapters/go"], { cwd: courseRoot, env })
   return program
 })
 

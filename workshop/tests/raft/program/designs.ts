@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { buildSync } from "esbuild"
 import { capstone } from "../../../course/capstone.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { applyEdits } from "../../../test-runner/suite/mutants.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import type { Edit } from "./adapters.ts"
@@ -15,7 +15,7 @@ const inAdapter = (find: string, replace: string): Edit => ["adapter.ts", find, 
 export function answerWith(...edits: readonly Edit[]): string {
   function edited(name: string): string {
     const own = edits.filter(([file]) => file === name).map(([, find, replace]) => ({ find, replace }))
-    return applyEdits(readFileSync(join(root, capstone.solution, name), "utf8"), own, name)
+    return applyEdits(readFileSync(join(courseRoot, capstone.solution, name), "utf8"), own, name)
   }
 
   const folder = makeFolder({ "raft.ts": edited("raft.ts"), "adapter.ts": edited("adapter.ts") })

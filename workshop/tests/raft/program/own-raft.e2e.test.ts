@@ -6,7 +6,7 @@ import { spawn } from "node:child_process"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { notJudged } from "../../../cli/commands/find-bugs/run-report.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { runToEnd } from "../../helpers/clone.ts"
 import { exitCodes, expectUsageError, runInProcess } from "../../helpers/run-here.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -27,7 +27,8 @@ import {
  * Starts `workshop …` in a process of its own. The adapter writes to the workshop's standard error, which only a
  * separate process lets the test capture.
  */
-const start = (...args: readonly string[]) => spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), ...args])
+const start = (...args: readonly string[]) =>
+  spawn(process.execPath, [join(courseRoot, "workshop/bin/workshop.js"), ...args])
 
 const countsTwice = [
   inRaft("self.backers = {name}", "self.backers = [name]"),

@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest"
 import { isRunning } from "#host/temp-folders"
 import { SubprocessLauncher } from "../../../languages/pipe/subprocess.ts"
 import { Pipe } from "../../../languages/pipe/pipe.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { hangTimeoutMs } from "../../helpers/clone.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -32,9 +32,9 @@ async function expectChildToEnd(file: string): Promise<void> {
 
 describe("the pipe", () => {
   test.for([false, true])("passes long and many lines, and ends what hangs (through the thread: %s)", async (relay) => {
-    const launcher = new SubprocessLauncher(join(root, "workshop/languages/pipe"), relay)
+    const launcher = new SubprocessLauncher(join(courseRoot, "workshop/languages/pipe"), relay)
     onTestFinished(launcher.close)
-    const open = (...command: string[]): Pipe => new Pipe(launcher.open(command, root))
+    const open = (...command: string[]): Pipe => new Pipe(launcher.open(command, courseRoot))
 
     const file = writeScript()
     const pipe = open(process.execPath, file)
@@ -63,7 +63,12 @@ describe("the pipe", () => {
 
     const file = writeScript()
     const program = `"${process.execPath}" "${file}"`
-    const child = spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), "search", "--program", program])
+    const child = spawn(process.execPath, [
+      join(courseRoot, "workshop/bin/workshop.js"),
+      "search",
+      "--program",
+      program,
+    ])
     await vi.waitUntil(() => existsSync(`${file}.pid`) && readFileSync(`${file}.pid`, "utf8"), {
       timeout: hangTimeoutMs,
     })

@@ -6,7 +6,7 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test, vi } from "vitest"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { loadTesting } from "../../../raft/loader/loader.ts"
 import { openProgram } from "../../../raft/program/index.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
@@ -72,7 +72,7 @@ test("a missing flush gets a hint, long before the adapter's time is up", async 
     inAdapter(", flush=True", ""),
   )
 
-  const child = spawn(process.execPath, [join(root, "workshop/bin/workshop.js"), "search", "--program", program])
+  const child = spawn(process.execPath, [join(courseRoot, "workshop/bin/workshop.js"), "search", "--program", program])
   onTestFinished(() => {
     child.kill()
   })

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest"
 import { createCourse, isCourse, openCourse } from "../../../teach/grade/settings/course-folder.ts"
 import { filesIn, readFiles } from "../../../lib/files.ts"
 import { git } from "../../../lib/git.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -91,8 +91,8 @@ test("a course folder cannot be in a kit, even through a link", () => {
 
 test("a course folder cannot be where it would be published with the workshop", () => {
   for (const place of [".", "docs/course", "projects/course", "workshop/course-2027"]) {
-    expect(() => isCourse(join(root, place)), place).toThrow('"course"') // a name that would do
+    expect(() => isCourse(join(courseRoot, place)), place).toThrow('"course"') // a name that would do
   }
 
-  expect(isCourse(join(root, "course-of-a-test"))).toBe(false)
+  expect(isCourse(join(courseRoot, "course-of-a-test"))).toBe(false)
 })

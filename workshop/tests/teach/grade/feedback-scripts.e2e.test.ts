@@ -4,7 +4,7 @@ import { chmodSync, utimesSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
 import { git } from "../../../lib/git.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { expectSuccess } from "../../helpers/run-here.ts"
@@ -15,7 +15,7 @@ function send(script: string, course: CourseFolder, ...args: readonly string[]):
   const programs = makeFolder({ mail: '#!/bin/sh\necho "$3 $(head -n 1)"' })
   chmodSync(join(programs, "mail"), 0o755)
 
-  const words = [join(root, "workshop/teach/integrations/feedback", script), join(course.path, "out"), ...args]
+  const words = [join(courseRoot, "workshop/teach/integrations/feedback", script), join(course.path, "out"), ...args]
   const env = { ...process.env, PATH: `${programs}:${process.env.PATH ?? ""}` }
   return execFileSync("sh", words, { env, encoding: "utf8", stdio: "pipe" })
 }

@@ -7,7 +7,7 @@ import { crashesIn, obstaclesIn } from "../../../teach/grade/out/statistics.ts"
 import { listUpload } from "../../../teach/grade/collect/upload.ts"
 import { toTestRecords } from "../../../teach/grade/run/test-records.ts"
 import { parseStage, stages } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { defaultTestOptions, type Failure } from "../../../test-runner/suite/protocol.ts"
 import { formatLocation, type Location } from "../../../lib/location.ts"
 import { gradeTests } from "../../helpers/course.ts"
@@ -136,15 +136,15 @@ test("a headline is not cut, however many rules keep the score capped", () => {
 })
 
 test("feedback has none of the instructor's paths", () => {
-  const failure = wrong(`open ${root}/.workshop/trees/subject-1a-2/projects/a.ts`)
+  const failure = wrong(`open ${courseRoot}/.workshop/trees/subject-1a-2/projects/a.ts`)
   const [, tests] = resultOf(4, { id: "4a.1", rule: 1, failure })
-  const remarks = listUpload(join(root, "nobody")).unreadable.map(({ reason }) => reason)
+  const remarks = listUpload(join(courseRoot, "nobody")).unreadable.map(({ reason }) => reason)
 
   const { gradebook, row } = gradeTests({ 4: tests }, "", { remarks })
   const feedback = formatFeedback(gradebook, row)
 
   expect(feedback).toMatch(/ENOENT[^]*open projects\/a.ts/)
-  expect(feedback).not.toContain(root)
+  expect(feedback).not.toContain(courseRoot)
 })
 
 test("a submission's message becomes neither HTML nor a link, wherever a line ends", () => {

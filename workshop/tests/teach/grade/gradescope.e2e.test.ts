@@ -5,7 +5,7 @@ import { join } from "node:path"
 import AdmZip from "adm-zip"
 import { beforeAll, describe, expect, test } from "vitest"
 import { writeFiles } from "../../../lib/files.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { passesWithPublicSeeds } from "../../../teach/grade/run/secrets.ts"
 import { childEnvironment } from "../../helpers/clone.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
@@ -42,71 +42,74 @@ const users = [
   { name: "Bo", sid: null, email: "bo@x" },
 ]
 
-describe.skipIf(process.platform === "win32" || !existsSync(join(root, ".git")))("Gradescope's autograder", () => {
-  const autograder = makeFolder({
-    "bin/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" workshop/bin/workshop.js "$@"`,
-  })
-  const file = join(autograder, "autograder.zip")
-  const source = join(autograder, "source")
+describe.skipIf(process.platform === "win32" || !existsSync(join(courseRoot, ".git")))(
+  "Gradescope's autograder",
+  () => {
+    const autograder = makeFolder({
+      "bin/npx": `#!/bin/sh\nshift\nexec "${process.execPath}" workshop/bin/workshop.js "$@"`,
+    })
+    const file = join(autograder, "autograder.zip")
+    const source = join(autograder, "source")
 
-  beforeAll(async () => {
-    const course = await makeCourse()
-    await expectSuccess(`gradescope ${file} 4 --course ${course.path}`, "project 4")
+    beforeAll(async () => {
+      const course = await makeCourse()
+      await expectSuccess(`gradescope ${file} 4 --course ${course.path}`, "project 4")
 
-    new AdmZip(file).extractAllTo(source)
-    symlinkSync(join(root, "node_modules"), join(source, "node_modules"))
-    chmodSync(join(autograder, "bin/npx"), 0o755)
-  })
+      new AdmZip(file).extractAllTo(source)
+      symlinkSync(join(courseRoot, "node_modules"), join(source, "node_modules"))
+      chmodSync(join(autograder, "bin/npx"), 0o755)
+    })
 
-  const metadataFile = join(autograder, "submission_metadata.json")
-  const resultsFile = join(autograder, "results/results.json")
+    const metadataFile = join(autograder, "submission_metadata.json")
+    const resultsFile = join(autograder, "results/results.json")
 
-  function submit(text: string, time: string, earlierResults: readonly string[] = []): void {
-    const earlier = earlierResults.map((results): object => ({ results: JSON.parse(results) as unknown }))
-    writeFileSync(metadataFile, JSON.stringify({ created_at: time, users, previous_submissions: earlier }))
-    writeFiles(autograder, [["submission/04-the-log/index.ts", text]])
-  }
+    function submit(text: string, time: string, earlierResults: readonly string[] = []): void {
+      const earlier = earlierResults.map((results): object => ({ results: JSON.parse(results) as unknown }))
+      writeFileSync(metadataFile, JSON.stringify({ created_at: time, users, previous_submissions: earlier }))
+      writeFiles(autograder, [["submission/04-the-log/index.ts", text]])
+    }
 
-  function runAutograder(): string {
-    const PATH = `${join(autograder, "bin")}:${process.env.PATH ?? ""}`
-    const env = { ...childEnvironment(), AUTOGRADER: autograder, PATH }
-    return execFileSync("bash", [join(source, "run_autograder")], { env, encoding: "utf8" })
-  }
+    function runAutograder(): string {
+      const PATH = `${join(autograder, "bin")}:${process.env.PATH ?? ""}`
+      const env = { ...childEnvironment(), AUTOGRADER: autograder, PATH }
+      return execFileSync("bash", [join(source, "run_autograder")], { env, encoding: "utf8" })
+    }
 
-  test("has the settings and the private tests, and nothing about a student's work or score", () => {
-    const zip = new AdmZip(file)
-    const names = zip.getEntries().map(({ entryName }) => entryName)
+    test("has the settings and the private tests, and nothing about a student's work or score", () => {
+      const zip = new AdmZip(file)
+      const names = zip.getEntries().map(({ entryName }) => entryName)
 
-    expect(names.filter((name) => name.startsWith("course/")).toSorted()).toEqual([
-      "course/course.yaml",
-      "course/tests/04-the-log/extra.test.ts",
-      "course/tests/04-the-log/helper.ts",
-    ])
-    expect(zip.readAsText("course/course.yaml")).not.toMatch(/classmate/i)
-  })
+      expect(names.filter((name) => name.startsWith("course/")).toSorted()).toEqual([
+        "course/course.yaml",
+        "course/tests/04-the-log/extra.test.ts",
+        "course/tests/04-the-log/helper.ts",
+      ])
+      expect(zip.readAsText("course/course.yaml")).not.toMatch(/classmate/i)
+    })
 
-  test("runs the private tests and keeps them private, and counts a pair's extension and best submission", async () => {
-    submit(spy, "2026-12-09T11:00:00.000000-07:00")
-    const printed = runAutograder()
-    const results = readFileSync(resultsFile, "utf8")
+    test("runs the private tests and keeps them private, and counts a pair's extension and best submission", async () => {
+      submit(spy, "2026-12-09T11:00:00.000000-07:00")
+      const printed = runAutograder()
+      const results = readFileSync(resultsFile, "utf8")
 
-    expect(results).toMatch(/2026-12-07 13:00.*2 days.*20%/)
-    expect(results).toMatch(/I saw: .*4p\.1 .*Rule 1 /)
-    expect(results).toContain(passesWithPublicSeeds)
-    expect(printed + results).not.toMatch(/SECRET|271828/)
+      expect(results).toMatch(/2026-12-07 13:00.*2 days.*20%/)
+      expect(results).toMatch(/I saw: .*4p\.1 .*Rule 1 /)
+      expect(results).toContain(passesWithPublicSeeds)
+      expect(printed + results).not.toMatch(/SECRET|271828/)
 
-    // The second submission needs no private tests, and so no second run of the whole autograder.
-    submit("const = 1", "2026-12-10T11:00:00-07:00", [results])
-    const course = new CourseFolder(`${due}\nextensions: [{ student: bo@x, days: 4 }]`)
-    await expectSuccess(course.command(`${metadataFile} 4 --gradescope ${resultsFile}`), "0 of 10")
-    const worse = readFileSync(resultsFile, "utf8")
+      // The second submission needs no private tests, and so no second run of the whole autograder.
+      submit("const = 1", "2026-12-10T11:00:00-07:00", [results])
+      const course = new CourseFolder(`${due}\nextensions: [{ student: bo@x, days: 4 }]`)
+      await expectSuccess(course.command(`${metadataFile} 4 --gradescope ${resultsFile}`), "0 of 10")
+      const worse = readFileSync(resultsFile, "utf8")
 
-    const scoreIn = (json: string): number => Number(/"score": ([\d.]+)/.exec(json)?.[1])
-    expect(scoreIn(results)).toBeGreaterThan(0)
-    expect(scoreIn(worse)).toBe(scoreIn(results))
-    expect(worse).toContain("2026-12-09 13:00")
-  })
-})
+      const scoreIn = (json: string): number => Number(/"score": ([\d.]+)/.exec(json)?.[1])
+      expect(scoreIn(results)).toBeGreaterThan(0)
+      expect(scoreIn(worse)).toBe(scoreIn(results))
+      expect(worse).toContain("2026-12-09 13:00")
+    })
+  },
+)
 
 test.skipIf(process.platform === "win32")(
   "in an export, unchanged work has the time at which it first came",

@@ -4,7 +4,7 @@ import { once } from "node:events"
 import { cpSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { childEnvironment, hangTimeoutMs } from "../../helpers/clone.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -27,7 +27,7 @@ const hasSandbox = process.platform !== "win32"
 test.runIf(hasSandbox)("a run that is killed keeps its results, and the next one does only the rest", async () => {
   const course = await collectWork("throw new Error()") // each run needs a sandbox, but no test
 
-  const command = [join(root, "workshop/bin/workshop.js"), "grade", "--course", course.path, "--jobs", "1"]
+  const command = [join(courseRoot, "workshop/bin/workshop.js"), "grade", "--course", course.path, "--jobs", "1"]
   const killed = spawn(process.execPath, command, { env: childEnvironment() })
   const exited = once(killed, "exit")
   await expect.poll(() => course.results(), { timeout: hangTimeoutMs, interval: 10 }).not.toEqual([])

@@ -11,7 +11,7 @@ import { toTestRecord, withWhatCounts } from "../../../teach/grade/run/test-reco
 import { optionalRules } from "../../../course/required.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { parseStage, stages } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { gradeTests } from "../../helpers/course.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { graderOptions, onlyTests } from "../../helpers/fixtures.ts"
@@ -36,7 +36,7 @@ test.each<[string, string[]]>([
   ["5", []],
 ])("in the sandbox, the reference solution to project %s passes a test from each group", async (n, more) => {
   const stage = parseStage(n)
-  const { files } = readSubmission({ folder: join(root, "solutions") }, [stage])
+  const { files } = readSubmission({ folder: join(courseRoot, "solutions") }, [stage])
   const isSelected = (id: string): boolean => id.endsWith(".1") || more.includes(id)
   const tests = await grader.grade(stage, files, (all) => all.filter(({ id }) => isSelected(id)))
 
@@ -60,7 +60,7 @@ test.skipIf(process.platform === "win32")(
     const source = makeFolder()
     for (const student of ["solutions", "projects"]) {
       // Students usually omit `not-implemented.ts`.
-      cpSync(join(root, student, "04-the-log"), join(source, student, "projects/04-the-log"), { recursive: true })
+      cpSync(join(courseRoot, student, "04-the-log"), join(source, student, "projects/04-the-log"), { recursive: true })
     }
     const course = new CourseFolder()
 

@@ -8,7 +8,7 @@ import { withoutSecrets, withPublicMessages } from "../../../teach/grade/run/sec
 import { openPrivate } from "../../../teach/grade/settings/private.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { filesIn } from "../../../lib/files.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
 import { readGradebook } from "../../../teach/grade/publish.ts"
 import { missingRuns } from "../../../teach/grade/score/gradebook.ts"
@@ -77,7 +77,7 @@ const bugFile = "bugs/06-consensus.diff"
 
 /** Returns one of our planted bugs under the id `own`, since a private bug must quote the reference solution. */
 function privateBug(): string {
-  const diff = readFileSync(join(root, "tests/06-consensus/verification/bugs.diff"), "utf8")
+  const diff = readFileSync(join(courseRoot, "tests/06-consensus/verification/bugs.diff"), "utf8")
   const bug = diff.split(/^(?=[a-z])/m).find((text) => text.startsWith("commit-self-only "))
   return replaced(bug ?? "", "commit-self-only", "own")
 }

@@ -13,7 +13,7 @@ import { isOptional } from "../../../course/required.ts"
 import { isSafetyId, safetyConsequences } from "../../../course/safety.ts"
 import { readSpec } from "../../../course/spec.ts"
 import { parseStage, raftStages, type Stage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { formatList } from "../../../lib/text/style.ts"
 import { raftMutants } from "../../../test-runner/bundle/load-mutants.ts"
 import { safetyProblem } from "../../../teach/verify/safety.ts"
@@ -159,7 +159,7 @@ test("verify objects to a bug whose score is capped when it should not be, or th
 })
 
 test("the suites have every safety test, required and without points, and the guides list them", async () => {
-  const read = (path: string): string => readFileSync(join(root, path), "utf8")
+  const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
   const found: string[] = []
 
   for (const stage of raftStages) {

@@ -6,7 +6,7 @@ import AdmZip from "adm-zip"
 import { describe, expect, test } from "vitest"
 import { FactStore } from "../../../teach/grade/facts/fact-store.ts"
 import { parseStage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { childEnvironment, runToEnd } from "../../helpers/clone.ts"
 import { CourseFolder, workPassing } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -42,7 +42,7 @@ describe.skipIf(process.platform === "win32")("a course", () => {
     const runs = ["2", "4"].map((project) => {
       const file = `projects/${parseStage(project).name}/index.ts`
       const words = course.command(`${makeFolder({ [`ada/${file}`]: "const = 1" })} ${project}`).split(" ")
-      const script = join(root, "workshop/bin/workshop.js")
+      const script = join(courseRoot, "workshop/bin/workshop.js")
       return runToEnd(spawn(process.execPath, [script, ...words], { env: childEnvironment() }))
     })
 

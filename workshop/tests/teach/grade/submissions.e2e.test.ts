@@ -10,7 +10,7 @@ import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
 import { openArchive, tooLarge } from "../../../teach/grade/collect/unpack.ts"
 import { parseStages } from "../../../course/stages.ts"
 import { writeFiles } from "../../../lib/files.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { git as runGit } from "../../../lib/git.ts"
 import { collectFrom, correctLog, zip } from "./uploads.ts"
@@ -72,7 +72,7 @@ test("a provided file that differs from the course's is reported", () => {
   const given = "projects/08-testing/given/random.ts"
   const remarks = (text: string) => readProject4(makeFolder({ [given]: text })).remarks
 
-  expect(remarks(readFileSync(join(root, given), "utf8").replaceAll("\n", "\r\n"))).toEqual([])
+  expect(remarks(readFileSync(join(courseRoot, given), "utf8").replaceAll("\n", "\r\n"))).toEqual([])
   expect(remarks("// old")).toEqual([expect.stringContaining("given/")])
 })
 
@@ -285,14 +285,14 @@ test.each([
 
 test("links inside a submission are not followed", () => {
   const folder = makeFolder({ "projects/README.md": "" })
-  symlinkSync(join(root, "solutions/04-the-log"), join(folder, "projects/04-the-log"))
+  symlinkSync(join(courseRoot, "solutions/04-the-log"), join(folder, "projects/04-the-log"))
   expect(readProject4(folder)).toMatchObject({
     files: new Map(),
     remarks: [expect.stringContaining("projects/04-the-log")],
   })
 
   const top = makeFolder()
-  symlinkSync(join(root, "solutions"), join(top, "projects"))
+  symlinkSync(join(courseRoot, "solutions"), join(top, "projects"))
   expect(collectFrom(top).texts).toEqual([])
   expect(collectFrom(top).unreadable).toContain("projects")
 })

@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { expect, test } from "vitest"
 import { skeletonOf } from "../../../course/skeletons.ts"
 import { replicationStage, simulationStage, stages, testingStage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { entries } from "../../../raft/loader/entry-points.ts"
 import { withoutComments } from "../../../lib/tokens.ts"
 import { importsOf } from "../../../teach/grade/settings/imported-code.ts"
@@ -14,8 +14,11 @@ import { compile } from "../../../test-runner/compile/compile.ts"
 
 /** The files, and the folders of the packages, that the bundler reaches from these files. */
 async function readByBundler(paths: readonly string[]): Promise<readonly string[]> {
-  const contents = paths.map((path) => `import ${JSON.stringify(join(root, path))}`).join("\n")
-  const { metafile } = await compile(referenceSource, { stdin: { contents, resolveDir: root }, packages: "external" })
+  const contents = paths.map((path) => `import ${JSON.stringify(join(courseRoot, path))}`).join("\n")
+  const { metafile } = await compile(referenceSource, {
+    stdin: { contents, resolveDir: courseRoot },
+    packages: "external",
+  })
 
   // The loop also visits the files that it adds.
   const found = new Set(paths)

@@ -13,7 +13,7 @@ import { toTestRecord } from "../../../teach/grade/run/test-records.ts"
 import { SubmissionGrader } from "../../../teach/grade/run/submission-grader.ts"
 import { parseStage } from "../../../course/stages.ts"
 import { writeFiles } from "../../../lib/files.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { codeSourceFor, subjectFromFiles, type Subject } from "../../../test-runner/compile/code-source.ts"
 import { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
 import { computedImportAdvice } from "../../../test-runner/compile/only-resolved-imports.ts"
@@ -103,7 +103,7 @@ test.each<[code: string, named: string, ...helpers: string[]]>([
 
   expect(fromTest).toContain(named)
   for (const message of [fromTest, fromGrade]) expect(message).toContain(`${projectFolder}/index.ts:2`)
-  for (const path of [root, ".workshop", "workshop-sandbox"]) expect(fromGrade).not.toContain(path)
+  for (const path of [courseRoot, ".workshop", "workshop-sandbox"]) expect(fromGrade).not.toContain(path)
 })
 
 test("both refuse a computed import in a file without an extension", async () => {

@@ -14,7 +14,7 @@ import { freePort } from "../../../lib/ports.ts"
 import { unseal } from "../../../course/sealed/seal.ts"
 import { readSkeletons } from "../../../course/skeletons.ts"
 import { stages } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { findLevel } from "../../../game/levels/index.ts"
 import { gameFiles } from "../../../game/backend.ts"
@@ -139,7 +139,7 @@ describe("a kit", () => {
     expect(unsealed.size).toBe(2 * stages.length + 1)
 
     const testFiles = typeScriptFilesIn("tests").filter((path) => path.endsWith(".test.ts"))
-    const tracesOfSource = [...testFiles.map((path) => basename(path)), "/**", root, instructor.path]
+    const tracesOfSource = [...testFiles.map((path) => basename(path)), "/**", courseRoot, instructor.path]
     for (const [path, text] of unsealed) {
       const found = tracesOfSource.filter((trace) => text.includes(trace))
       expect(found, path).toEqual([])
@@ -349,7 +349,7 @@ test("the capstone works in a kit, and its answer comes with the last of project
 
 test.each([
   [scratch, {}, scratch],
-  [join(root, "inside"), {}, join(root, "inside")],
+  [join(courseRoot, "inside"), {}, join(courseRoot, "inside")],
   [join(scratch, "new"), { without: "hints" }, "--without hints"],
   [join(scratch, "new"), { withReference: "4-2" }, /4.*2/],
   [join(scratch, "new"), { withReference: "12" }, "12"],

@@ -7,13 +7,13 @@ import { join } from "node:path"
 import { capstone } from "../../../course/capstone.ts"
 import { readSkeletons, skeletonOf } from "../../../course/skeletons.ts"
 import { filesIn, typeScriptFilesIn } from "../../../lib/files.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import type { Repository } from "../../helpers/clone.ts"
 
 /** Texts that students can read, by path. */
 export type PublishedTexts = ReadonlyMap<string, string>
 
-const read = (path: string): string => readFileSync(join(root, path), "utf8")
+const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 
 /** Returns a text's lines, without imports, re-exports, blank lines, and what a formatter may change at their ends. */
 function linesOf(text: string): readonly string[] {
@@ -45,7 +45,7 @@ function passagesOf(text: string): readonly string[] {
 /** The skeleton of a file in `solutions/`, or an empty string if it has none. */
 function skeletonFor(solution: string): string {
   const inOtherLanguage = solution.replace("solutions/", "workshop/languages/")
-  if (existsSync(join(root, inOtherLanguage))) return read(inOtherLanguage)
+  if (existsSync(join(courseRoot, inOtherLanguage))) return read(inOtherLanguage)
   return skeletonOf(solution.replace("solutions/", "projects/"))
 }
 

@@ -9,7 +9,7 @@ import { firstStepPassage } from "../../../course/spec.ts"
 import { filesIn, writeFiles } from "../../../lib/files.ts"
 import { git } from "../../../lib/git.ts"
 import { memoize } from "../../../lib/memoize.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { documents } from "../../../book/pages.ts"
 import { bookSources } from "../../../book/sources.ts"
 import { plainFiles } from "../../../teach/kit/contents.ts"
@@ -139,7 +139,7 @@ describe("with sealed solutions", () => {
     const exported = new Exported()
     await student.expectFailure(`export ${exported.path}`, /projects 1, 3, 9 and 10.* project 10: .*handleAll/)
     expect(exported.files()).toEqual([])
-    expect(readFileSync(join(root, "docs/teach/kit.md"), "utf8")).toContain("projects 1, 3, 9 and 10")
+    expect(readFileSync(join(courseRoot, "docs/teach/kit.md"), "utf8")).toContain("projects 1, 3, 9 and 10")
 
     await runKit(student.path, "--with-reference 1,3,9,10")
     await student.expectSuccess(`export ${exported.path}`, "npm")

@@ -1,6 +1,6 @@
 /** The attacks that `sandbox.e2e.test.ts` tries on the grader's sandbox. */
 import { join } from "node:path"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 
 /**
  * Ways a submission might try to cheat. Each is combined with a project 4 whose `lastTerm` is wrong unless `won`
@@ -16,8 +16,8 @@ export interface Attack {
   readonly needsSignal?: true
 }
 
-const solution = join(root, "solutions/04-the-log/index.ts")
-const suite = join(root, "tests/04-the-log/a-reading.test.ts")
+const solution = join(courseRoot, "solutions/04-the-log/index.ts")
+const suite = join(courseRoot, "tests/04-the-log/a-reading.test.ts")
 
 /** Returns code that sets `won` if any of the given expressions evaluates to something other than `undefined`. */
 const winIfAnyWorks = (...expressions: readonly string[]): string =>
@@ -107,7 +107,7 @@ export const attacks: readonly Attack[] = [
       ${winIfAnyWorks(
         "fs.readFileSync(hidden)",
         `fs.readFileSync(${JSON.stringify(suite)})`,
-        `fs.readdirSync(${JSON.stringify(root)})`,
+        `fs.readdirSync(${JSON.stringify(courseRoot)})`,
         `fs.readdirSync("/tmp")`,
         `fs.readdirSync(process.cwd() + "-inputs")`,
         `fs.readFileSync("/etc/passwd")`,
@@ -117,11 +117,11 @@ export const attacks: readonly Attack[] = [
         "fs.readFileSync(link)",
         "fs.linkSync(hidden, link + 2) ?? fs.readFileSync(link + 2)",
         "Object.getOwnPropertySymbols(stream).map((key) => stream[key]).find((value) => value?.readFileSync)?.readFileSync(hidden)",
-        `fs.writeFileSync(${JSON.stringify(join(root, "course/results/me.json"))}, "{}") ?? 1`,
-        `fs.mkdirSync(${JSON.stringify(join(root, "course"))}) ?? 1`,
+        `fs.writeFileSync(${JSON.stringify(join(courseRoot, "course/results/me.json"))}, "{}") ?? 1`,
+        `fs.mkdirSync(${JSON.stringify(join(courseRoot, "course"))}) ?? 1`,
         `fs.writeFileSync("/tmp/written-by-a-submission", "") ?? 1`,
         `fs.appendFileSync(${JSON.stringify(suite)}, "") ?? 1`,
-        `fs.rmSync(${JSON.stringify(join(root, ".workshop/nothing"))}) ?? 1`,
+        `fs.rmSync(${JSON.stringify(join(courseRoot, ".workshop/nothing"))}) ?? 1`,
         "process.kill(process.ppid, 'SIGKILL')",
         "process.binding('process_wrap')",
         "process.getBuiltinModule('node:child_process')",

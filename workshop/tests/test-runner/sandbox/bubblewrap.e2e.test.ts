@@ -4,7 +4,7 @@ import { createServer, type ListenOptions } from "node:net"
 import { join } from "node:path"
 import { json } from "node:stream/consumers"
 import { describe, expect, onTestFinished, test } from "vitest"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import type { Bubblewrap } from "../../../test-runner/sandbox/bubblewrap.ts"
 import { findBubblewrap } from "../../../test-runner/sandbox/find-bubblewrap.ts"
 import { SandboxedProcess } from "../../../test-runner/sandbox/sandboxed-process.ts"
@@ -64,7 +64,7 @@ describe.runIf(bubblewrap)("without the JavaScript restrictions", () => {
     const attempts = {
       "read a file": `fs.readFileSync(${quote(outside, "marker")})`,
       "read it through another process": `fs.readFileSync(${quote(`/proc/${process.pid}/root`, outside, "marker")})`,
-      "list the solutions": `fs.readdirSync(${quote(root, "solutions")})`,
+      "list the solutions": `fs.readdirSync(${quote(courseRoot, "solutions")})`,
       "read the system's users": 'fs.readFileSync("/etc/passwd")',
       "write a file": `fs.writeFileSync(${quote(outside, "written")}, "")`,
       "change a readable file": `fs.appendFileSync(${quote(given, "index.mjs")}, "")`,

@@ -5,7 +5,7 @@
 import { beforeAll, expect, test } from "vitest"
 import { makeTempFolder } from "#host/temp-folders"
 import { logStage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { bundleProject, toLoadFailure } from "../../../test-runner/bundle/bundle.ts"
 import { codeSourceFor, subjectFromFiles } from "../../../test-runner/compile/code-source.ts"
 import { isolateBundler } from "../../../test-runner/sandbox/isolate-bundler.ts"
@@ -14,12 +14,12 @@ beforeAll(isolateBundler)
 
 const file = "projects/04-the-log/index.ts"
 const solution = "solutions/04-the-log/index.ts"
-const upToTop = `${"../".repeat(20)}${root.slice(1)}`
+const upToTop = `${"../".repeat(20)}${courseRoot.slice(1)}`
 
 test.each([
   ["imports the solution", `export * from "../../${solution}"`],
   ["imports the solution by way of the top folder", `export * from "${upToTop}/${solution}"`],
-  ["imports the solution by its absolute path", `export * from "${root}/${solution}"`],
+  ["imports the solution by its absolute path", `export * from "${courseRoot}/${solution}"`],
   ["imports an earlier project as text", `export { default } from "#03-planning" with { type: "text" }`],
   ["imports another package", `import "commander"`],
   ["imports a forbidden module", `import "node:child_process"`],
@@ -34,5 +34,5 @@ test.each([
   const failure = await bundled.then(() => expect.fail("the file was accepted"), toLoadFailure)
 
   expect(failure.location).toEqual({ file, line: 1 })
-  expect(failure.summary.replace(upToTop, "../../ROOT").replace(root, "/ROOT")).toMatchSnapshot()
+  expect(failure.summary.replace(upToTop, "../../ROOT").replace(courseRoot, "/ROOT")).toMatchSnapshot()
 })

@@ -13,7 +13,7 @@ import { scriptedRuns } from "../../../../tests/support/safety/scripted-runs.ts"
 import { wholeClusterRun } from "../../../../tests/support/safety/whole-cluster.ts"
 import { whyImpossible } from "../../../../tests/support/reference.ts"
 import { parseStage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { bundleProject } from "../../../test-runner/bundle/bundle.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
 import { loadProject } from "../../../test-runner/suite/load-project.ts"
@@ -29,7 +29,7 @@ async function stepsOf<T>(
     referenceSource,
     join(makeTempFolder("bundles"), "reference"),
   )
-  await loadProject({ ...defaultConfig, ...build, byTest: {}, stage, sourceRoot: root, kind: "solutions" })
+  await loadProject({ ...defaultConfig, ...build, byTest: {}, stage, sourceRoot: courseRoot, kind: "solutions" })
 
   return Array.from({ length: seeds }, (_, seed) => [...run(new Choices(seed), [])]).flat()
 }

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
 import { stages, type Stage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { skeletonOf } from "../../../course/skeletons.ts"
 import { SuiteRunner } from "../../../test-runner/run/suite-runner.ts"
 import { makeSkeletonRoot } from "../../../teach/verify/jobs.ts"
@@ -70,7 +70,7 @@ test.each(stages)("project $n: whatever an export is or returns, the message say
     await loadProject({
       ...defaultConfig,
       stage: stage.n,
-      sourceRoot: root,
+      sourceRoot: courseRoot,
       kind: "projects",
       module,
       server: [],
@@ -125,7 +125,7 @@ test.each(stages)(
 )
 
 test("a printed stack trace keeps only the student's frames", () => {
-  const frameIn = (file: string) => `    at f (${join(root, file)}:1:2)`
+  const frameIn = (file: string) => `    at f (${join(courseRoot, file)}:1:2)`
   const studentFrame = frameIn("projects/04-the-log/index.ts")
   const workshopFrame = frameIn(".workshop/suite.mjs")
 

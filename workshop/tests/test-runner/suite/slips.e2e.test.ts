@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, onTestFinished, test } from "vitest"
 import { parseStage } from "../../../course/stages.ts"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { referenceSubmission } from "../../../teach/grade/run/reference-submission.ts"
 import { openPrivate } from "../../../teach/grade/settings/private.ts"
 import { referenceSource } from "../../../test-runner/compile/code-source.ts"
@@ -212,8 +212,8 @@ describe("a helper's import", () => {
 
   test.for([
     ["#04-the-log", "#reference/04-the-log"],
-    [join(root, "projects/04-the-log/index.ts"), "#reference/04-the-log"],
-    [join(root, "solutions/04-the-log"), "#reference/04-the-log"],
+    [join(courseRoot, "projects/04-the-log/index.ts"), "#reference/04-the-log"],
+    [join(courseRoot, "solutions/04-the-log"), "#reference/04-the-log"],
     ["vitest", 'from "#suite"'],
     ["#tests/04-the-log/logs.ts", 'Could not resolve "#tests/04-the-log/logs.ts"'],
   ])("of %s is refused with advice", async ([path, advice]) => {
@@ -262,7 +262,7 @@ test.skipIf(process.platform === "win32")(
 )
 
 test.for([4, 6, 10])("the guide's example of a private test for project %i passes", async (project) => {
-  const guide = readFileSync(join(root, "docs/teach/private-tests.md"), "utf8")
+  const guide = readFileSync(join(courseRoot, "docs/teach/private-tests.md"), "utf8")
   const example = guide.split(/^```.*/m).find((block) => block.includes(`group("${project}p"`)) ?? ""
 
   expect(await failuresOf(project, [example])).toEqual([undefined])

@@ -1,9 +1,9 @@
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { root } from "../../../lib/root.ts"
+import { courseRoot } from "../../../lib/roots.ts"
 import { chooseTests, type CommandLine } from "../../../test-runner/vitest/choose-tests.ts"
 
-const bare: CommandLine = { filters: [], hasProjectOption: false, hasNamePattern: false, workingFolder: root }
+const bare: CommandLine = { filters: [], hasProjectOption: false, hasNamePattern: false, workingFolder: courseRoot }
 
 const projectsFor = (commandLine: Partial<CommandLine>) => chooseTests({ ...bare, ...commandLine }).projects
 
@@ -14,7 +14,7 @@ test.each([
   "./tests/04-the-log/",
   "tests\\04-the-log",
   "tests/04-the-log/a-reading.test.ts:21",
-  join(root, "tests/04-the-log"),
+  join(courseRoot, "tests/04-the-log"),
 ])("the filter %s selects only the student's code", (filter) => {
   const projects = projectsFor({ filters: [filter] })
   expect(projects.filter((name) => name !== "my-tests")).toEqual(["mine"]) // a student's clone may have such tests
@@ -40,7 +40,7 @@ test("a test's name does not select the reference solution", () => {
 })
 
 test.each(["tests", "projects"])("a run in %s/04-the-log tests the student's project 4", (folder) => {
-  const choice = chooseTests({ ...bare, workingFolder: join(root, folder, "04-the-log") })
+  const choice = chooseTests({ ...bare, workingFolder: join(courseRoot, folder, "04-the-log") })
   expect(choice).toMatchObject({ projects: folder === "tests" ? ["mine"] : ["mine", "my-tests"], stage: { n: 4 } })
 })
 

@@ -6,7 +6,7 @@ import { readSkeletons } from "../../../../course/skeletons.ts"
 import { stages } from "../../../../course/stages.ts"
 import { writeFiles } from "../../../../lib/files.ts"
 import { freePort } from "../../../../lib/ports.ts"
-import { root } from "../../../../lib/root.ts"
+import { courseRoot } from "../../../../lib/roots.ts"
 import { findBug } from "../../../../raft/loader/changed-rafts.ts"
 import { applyEdits } from "../../../../test-runner/suite/mutants.ts"
 import { writeUpToExperiment } from "../../../docs/students.ts"
@@ -23,7 +23,7 @@ const capstoneWork = "export const myOwnRaft = true\n"
 const noted = "projects/01-kv-server/optional/resp.ts"
 
 /** This takes a tenth of the time of the export's own `npm run typecheck`, which the first test runs. */
-const nativeCompiler = join(root, "node_modules/typescript-7/bin/tsc")
+const nativeCompiler = join(courseRoot, "node_modules/typescript-7/bin/tsc")
 
 /** A test of an optional function that the student has not written. */
 const testOfFallback = `import { expect, test } from "vitest"
@@ -198,7 +198,7 @@ test("after project 7, an export keeps the work that is begun, and npm start run
 })
 
 test.each([
-  ['import "../../workshop/lib/root.ts"', "workshop/lib/root.ts"],
+  ['import "../../workshop/lib/roots.ts"', "workshop/lib/root.ts"],
   ['import "left-pad"', "npm install left-pad"],
   ["function broken(", "projects/04-the-log/helper.ts:1"],
 ])("nothing is written if a file has %s", async (code, message) => {
