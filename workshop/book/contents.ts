@@ -138,6 +138,7 @@ const forStudents: Sidebar = {
       title: "Guides",
       entries: [
         page("Working on a project", "docs/learn/working.md"),
+        page("A repository of your own", "docs/learn/own-repository.md"),
         page("Debugging", "docs/learn/debugging.md"),
         page("The lab", "docs/learn/lab.md"),
         page("Writing your own tests", "docs/learn/own-tests.md"),

@@ -12,7 +12,7 @@ import type { Fallback } from "../../test-runner/compile/fallbacks.ts"
 import type { Check } from "./checks.ts"
 import { isScript, type LinkedFile } from "./linker.ts"
 import type { RunningCode } from "./running-code.ts"
-import { templateFolder, toolsFolder, type Author } from "./sources.ts"
+import { linesOf, templateFolder, type Author } from "./sources.ts"
 
 export interface Description {
   /** The name of the repository's folder. */
@@ -49,18 +49,25 @@ export function formatReadme(files: readonly LinkedFile[], description: Descript
   if (!checks.includes("simulator")) facts.push("no simulator")
   if (tests.length > 0) facts.push("tests")
   if (begun.length > 0) facts.push("begun")
-  if (files.some(({ author }) => author === "reference")) facts.push("reference")
+  if (filesBelow("projects", files).some(({ author }) => author === "reference")) facts.push("reference")
   if (stages.slice(stage.n).some((later) => filesOf(later, files).length > 0)) facts.push("unused chapters")
   if (filesBelow(capstone.folder, files).length > 0) facts.push("capstone")
 
+  const inProjects = filesBelow("projects", files)
   const values: Readonly<Record<string, string>> = {
     name,
-    folders: formatFolders(files, running),
+    folders: formatFolders(inProjects, running),
     tests: formatList(tests.map((file) => formatLink(file, "projects"))),
     begun: formatList(begun.map((each) => `\`${each.name}\``)),
-    myLines: countLines(files, "student"),
-    providedLines: countLines(files, "provided"),
-    referenceLines: countLines(files, "reference"),
+    myLines: countLines(files, "written"),
+    providedLines: countLines(
+      inProjects.filter(({ author }) => author !== "reference"),
+      "other",
+    ),
+    referenceLines: countLines(
+      inProjects.filter(({ author }) => author === "reference"),
+      "other",
+    ),
   }
 
   const template = sectionsFor(facts, readText(join(courseRoot, templateFolder, "README.md.in")))
@@ -92,9 +99,11 @@ function formatFolders(files: readonly LinkedFile[], running: RunningCode): stri
     purpose: purposes[stage.n] ?? stage.title,
     inFolder: filesOf(stage, files),
   }))
-  const addRow = (path: string, purpose: string) => rows.push({ path, purpose, inFolder: filesBelow(path, files) })
-  addRow(capstone.folder, "a second Raft, of my own design")
-  addRow(toolsFolder, `the course's fuzzer, in \`${toolsFolder}\``)
+  rows.push({
+    path: capstone.folder,
+    purpose: "a second Raft, of my own design",
+    inFolder: filesBelow(capstone.folder, files),
+  })
 
   const elsewhere = files.filter((file) => !rows.some(({ inFolder }) => inFolder.includes(file)))
   rows.push({ path: "projects", purpose: "my other files", inFolder: elsewhere })
@@ -124,7 +133,7 @@ function formatLink({ exportedPath, author }: LinkedFile, folderPath: string): s
   return wasProvided ? `changes to ${link}` : link
 }
 
-function countLines(files: readonly LinkedFile[], author: Author): string {
-  const scripts = files.filter((file) => file.author === author && isScript(file.path))
-  return scripts.flatMap(({ text }) => text.trimEnd().split("\n")).length.toLocaleString("en")
+function countLines(files: readonly LinkedFile[], kind: "written" | "other"): string {
+  const scripts = files.filter(({ path }) => isScript(path))
+  return scripts.reduce((sum, file) => sum + linesOf(file)[kind], 0).toLocaleString("en")
 }

@@ -4,7 +4,7 @@ import { readBytes, readText } from "#host/files"
 import { manifestSchema, packagesOf, versionsByName } from "../../course/manifest.ts"
 import { folder, stages, systemStage, type Stage } from "../../course/stages.ts"
 import type { Files } from "../../lib/files.ts"
-import { courseRoot } from "../../lib/roots.ts"
+import { courseRoot, workRoot } from "../../lib/roots.ts"
 import { formatJson } from "../../lib/text/style.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { checkFiles } from "./checks.ts"
@@ -75,7 +75,11 @@ const developmentTools = ["@types/node", "typescript", "vitest"]
 
 function manifestFor({ files, packages }: Linked, description: Description): object {
   const { engines, ...ours } = ourManifest.parse(JSON.parse(readText(join(courseRoot, "package.json"))))
-  const versions = packagesOf(ours)
+  const own = packagesOf(manifestSchema.partial().parse(JSON.parse(readText(join(workRoot, "package.json")))))
+
+  // The course's code needs its own versions, whatever the student has installed beside them.
+  const added = [...own].filter(([name]) => !["tsx", "zod", ...developmentTools].includes(name))
+  const versions = new Map([...packagesOf(ours), ...added])
 
   const unknown = packages.find((each) => !versions.has(each))
   if (unknown !== undefined) {

@@ -93,6 +93,5 @@ export function formatManifest(course: string): string {
     devDependencies: { "@types/node": manifestSchema.parse(ours).dependencies["@types/node"] },
     imports: Object.fromEntries(imports),
     ...inherited,
-    allowScripts: { ...inherited.allowScripts, [coursePackage]: false },
   })
 }

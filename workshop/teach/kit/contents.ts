@@ -45,10 +45,10 @@ const copied = [
 ]
 
 /**
- * A kit cannot run the suites in Vitest, and has no editor for the browser, so it lacks the pages about those. The
- * example Raft in Python would be an answer.
+ * A kit cannot run the suites in Vitest, and has neither `init` nor an editor for the browser, so it lacks the pages
+ * about those. The example Raft in Python would be an answer.
  */
-const notCopied = ["docs/learn/vitest.md", editorGuide, "docs/adapters/python/raft.py"]
+const notCopied = ["docs/learn/vitest.md", "docs/learn/own-repository.md", editorGuide, "docs/adapters/python/raft.py"]
 
 const read = (path: string): string => readFileSync(join(courseRoot, path), "utf8")
 

@@ -140,7 +140,7 @@ export class LightClone extends Clone {
     return await capture(() => run(args, lightEffort))
   }
 
-  /** Loads the clone's own bundle of the CLI, since `root` is fixed when a module loads. */
+  /** Loads the clone's own bundle of the CLI, since `courseRoot` is fixed when a module loads. */
   async #load(): Promise<typeof main> {
     await this.inSubprocess("--version") // brings the bundle up to date
     process.setMaxListeners(process.getMaxListeners() + 1) // each copy of the CLI cleans up on exit

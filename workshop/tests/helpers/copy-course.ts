@@ -1,8 +1,8 @@
-/** Copies the course for tests. This file imports none of the tools, so it can run before they fix their `root`. */
+/** Copies the course for tests. This file imports none of the tools, so it can run before they fix their `courseRoot`. */
 import { cpSync, symlinkSync } from "node:fs"
 import { join, relative, sep } from "node:path"
 
-/** The repository that has this file. In the slow tests, `root` is a copy of it: see `scratch-root.ts`. */
+/** The repository that has this file. In the slow tests, `courseRoot` is a copy of it: see `scratch-root.ts`. */
 export const checkout = join(import.meta.dirname, "../../..")
 
 /** The caches in `.workshop` that copies can reuse. They hold none of a student's results. */

@@ -1,4 +1,4 @@
-/** Plays a student in the slow tests, whose `root` is a scratch copy of the repository. */
+/** Plays a student in the slow tests, whose `courseRoot` is a scratch copy of the repository. */
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, expect } from "vitest"

@@ -198,7 +198,7 @@ test("after project 7, an export keeps the work that is begun, and npm start run
 })
 
 test.each([
-  ['import "../../workshop/lib/roots.ts"', "workshop/lib/root.ts"],
+  ['import "../../workshop/lib/roots.ts"', "workshop/lib/roots.ts"],
   ['import "left-pad"', "npm install left-pad"],
   ["function broken(", "projects/04-the-log/helper.ts:1"],
 ])("nothing is written if a file has %s", async (code, message) => {
