@@ -18,6 +18,12 @@ export type Texts = ReadonlyMap<string, string>
 /** The list of the projects, which is not among the skeletons. */
 export const projectsPage = "projects/README.md"
 
+/** The originals of `projects/`. A student may have deleted the list from their clone. */
+export function originalProjects(): Texts {
+  const pages = exists(join(courseRoot, projectsPage)) ? [projectsPage] : []
+  return new Map([...Object.entries(readSkeletons()), ...readTexts(pages, courseRoot)])
+}
+
 const templateFolder = join(courseRoot, "workshop/course/own-repository/template")
 
 /** With these, `npm start`, `npx workshop` and the debugger begin as in a clone, even before anything is installed. */
@@ -35,7 +41,7 @@ export function trackedFiles(): Texts {
   const templates = readTexts(filesIn(".", templateFolder), templateFolder)
 
   return new Map([
-    ...adapted([...Object.entries(readSkeletons()), ...readTexts([projectsPage], courseRoot)]),
+    ...adapted(originalProjects()),
     ...languages.flatMap((language) => [...languageSupportFiles(language)]),
     ...readTexts(launcher),
     ...[...templates].map(([path, text]) => [path.replace(/\.in$/, ""), text] as const),

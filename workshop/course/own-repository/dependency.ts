@@ -9,9 +9,9 @@ import { readFiles, writeFiles } from "../../lib/files.ts"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
 import { courseRoot, isOwnRepository, workRoot } from "../../lib/roots.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { readSkeletons, unignoredFilesIn } from "../skeletons.ts"
+import { unignoredFilesIn } from "../skeletons.ts"
 import { addressSetting, CannotUpdate } from "../update/update.ts"
-import { projectsPage } from "./contents.ts"
+import { originalProjects } from "./contents.ts"
 import { courseInstalledIn, npm } from "./installed.ts"
 
 export interface Dependency {
@@ -97,7 +97,7 @@ function withoutWork(): string {
   const inFolders = unignoredFilesIn(places.filter((place) => !files.includes(place)))
 
   const copy = makeTempFolder("course")
-  writeFiles(copy, [...readFiles([...files, projectsPage, ...inFolders]), ...Object.entries(readSkeletons())])
+  writeFiles(copy, [...readFiles([...files, ...inFolders]), ...originalProjects()])
   return copy
 }
 

@@ -156,7 +156,7 @@ describe("a repository that is made from a clone", () => {
 
 test("npx makes one from a git URL, and a clone of it goes on after npm start", weeklyIf(true), async () => {
   const url = `git+${pathToFileURL(clone.path).href}`
-  await shell(home, `npx --yes --cache "${join(home, "cache")}" --allow-git=all ${url} init first`)
+  await shell(home, `npx --yes --allow-git=all ${url} init first`)
 
   git(home, ["clone", "--quiet", "first", "second"])
   const second = new Repository(join(home, "second"))

@@ -61,7 +61,7 @@ test("the page's code has no type errors, and its commands print what it shows",
     if (fence.language !== "console") writeBlock(fence)
 
     for (const example of examplesIn({ ...lesson, fences: [fence] })) {
-      const command = example.command.replace("../my-raft", `"${exported}"`)
+      const command = example.command.replace("../my-database", `"${exported}"`)
       await expectAsShown(example, runExample(command, student.path))
     }
   }

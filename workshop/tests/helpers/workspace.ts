@@ -1,6 +1,7 @@
 /** A student's folder, in which a test writes code. */
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join, posix } from "node:path"
+import { projectsPage } from "../../course/own-repository/contents.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { writeFiles } from "../../lib/files.ts"
 import { checkout } from "./copy-course.ts"
@@ -73,7 +74,8 @@ export class Workspace {
     for (const entry of readdirSync(join(this.path, folder), { withFileTypes: true })) {
       const path = `${folder}/${entry.name}`
       if (entry.isDirectory() && skeletonFolders.has(path)) this.#removeAdditions(path)
-      else if (!entry.isFile() || !skeletons.has(path)) rmSync(join(this.path, path), { recursive: true })
+      else if (!entry.isFile() || !(skeletons.has(path) || path === projectsPage))
+        rmSync(join(this.path, path), { recursive: true })
     }
   }
 }

@@ -14,7 +14,7 @@ import { pictureSources } from "../../book/scene-pictures.ts"
 import { findLevel } from "../../game/levels/index.ts"
 import { git } from "../../lib/git.ts"
 import { freePort } from "../../lib/ports.ts"
-import { courseRoot, stateFolder } from "../../lib/roots.ts"
+import { stateFolder } from "../../lib/roots.ts"
 import { expectOnlyBookServed } from "../book/only-book-served.ts"
 import { addPrivateFiles } from "../teach/kit/leaks.ts"
 import { EditorPage, withhold } from "../editor/editor-page.ts"
@@ -42,7 +42,6 @@ let browser: Browser
 beforeAll(async () => {
   for (const { path } of [clone, newcomer]) {
     cpSync(join(stateFolder, "book.bin"), join(path, ".workshop/book.bin"))
-    cpSync(join(courseRoot, "projects/README.md"), join(path, "projects/README.md")) // it is in the book, but is no skeleton
     git(path, ["init"])
     git(path, ["remote", "add", "origin", repositoryUrl() ?? "none"]) // the front page has this address
   }
