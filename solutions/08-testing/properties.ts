@@ -203,7 +203,7 @@ function firstOf<T>(list: readonly T[], wrong: (each: T, i: number) => string | 
   return null
 }
 
-// ---- Not in the skeleton: two more properties, which no rule asks you for. The second is step 7's. ----
+// ---- Not in the skeleton: two more properties, which no rule asks you for. The second is the ticket's. ----
 
 const aLogIsRepaired: Sometimes = {
   kind: "sometimes",

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs"
 import { exists, fileInfo, join } from "#host/files"
 import { projectFiles, workingFolderOf } from "./project-files.ts"
 import { folder, stages, type Stage } from "./stages.ts"
+import { theirRaft } from "./their-raft.ts"
 
 const pollIntervalMs = 200
 
@@ -30,11 +31,12 @@ type Stamps = readonly (readonly [path: string, stamp: string])[]
 
 function takeSnapshot(sourceRoot: string, stage: Stage): { readonly folders: Stamps; readonly files: Stamps } {
   const watched = stages.slice(0, stage.n)
-  const tops = new Set(watched.flatMap((each) => [folder("projects", each), workingFolderOf(each, sourceRoot)]))
+  const ofProjects = watched.flatMap((each) => [folder("projects", each), workingFolderOf(each, sourceRoot)])
+  const tops = new Set([...ofProjects, theirRaft.folder])
 
   // The folders come first, so that a file that is added meanwhile is noticed by the next poll.
   const folders = stampsOf([...tops].flatMap((top) => foldersFrom(join(sourceRoot, top))))
-  const files = watched.flatMap((each) => projectFiles(each, sourceRoot))
+  const files = [...watched.flatMap((each) => projectFiles(each, sourceRoot)), theirRaft.copy]
   return { folders, files: stampsOf(files.map((file) => join(sourceRoot, file))) }
 }
 

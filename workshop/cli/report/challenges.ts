@@ -1,8 +1,10 @@
 /**
- * Formats the lines about challenges, for the overview and for a suite that passes. A challenge is a level of the game
+ * Formats the lines about tickets and challenges, for the overview and for a suite that passes. A challenge is a level of the game
  * that concludes a project or a chapter.
  */
 import { groupOf } from "../../course/required.ts"
+import { isAvailable } from "../../course/sealed/kit-commands.ts"
+import { finalTickets } from "../../course/tickets.ts"
 import { kit } from "../../course/sealed/kit-info.ts"
 import type { Stage } from "../../course/stages.ts"
 import { cyan, yellow } from "../../lib/text/style.ts"
@@ -13,7 +15,9 @@ import { passingMilestones, wonLevels } from "../../test-runner/progress/saved-r
 
 const challengesOf = ({ n }: Stage): readonly Level[] => levels.filter(({ challenge }) => challenge?.project === n)
 
-const isWon = ({ id }: Level): boolean => wonLevels().includes(id)
+const ticketsOf = (stage: Stage) => finalTickets.filter((ticket) => ticket.stage === stage)
+
+const isWon = ({ id }: { readonly id: string }): boolean => wonLevels().includes(id)
 
 /**
  * Says how many of a project's challenges the student has won, for its row in the overview. Empty if they have won
@@ -21,8 +25,22 @@ const isWon = ({ id }: Level): boolean => wonLevels().includes(id)
  */
 export function formatChallengesWon(stage: Stage): string {
   const won = challengesOf(stage).filter(isWon).length
-  if (won === 0) return ""
-  return yellow(won === 1 ? "★ challenge won" : `★ ${won} challenges won`)
+  const challenges = won === 1 ? "challenge" : `${won} challenges`
+
+  const all = [
+    ...ticketsOf(stage)
+      .filter(isWon)
+      .map(() => "ticket"),
+    ...(won === 0 ? [] : [challenges]),
+  ]
+  return all.length === 0 ? "" : yellow(`★ ${all.join(" and ")} won`)
+}
+
+/** The line that offers the ticket with which a project ends, unless it has none, or that is won. */
+export function formatOpenTicket(stage: Stage): readonly string[] {
+  const command = `npx workshop hunt ${stage.n}`
+  const open = ticketsOf(stage).filter((ticket) => !isWon(ticket) && isAvailable(command))
+  return open.map(({ task }) => `Now ${task}: ${cyan(command)}`)
 }
 
 /**
@@ -40,10 +58,11 @@ export function formatOpenChallenges({ stage, tests }: SuiteOutcome, isWhole: bo
     return hasRun && passingMilestones(stage).some(({ name }) => name === group)
   }
 
-  return challengesOf(stage)
+  const challenges = challengesOf(stage)
     .filter((level) => !isWon(level) && isDue(level))
     .map(({ id, challenge }) => {
       const which = challenge?.chapter === undefined ? "" : ` for chapter ${challenge.chapter}`
       return `Optional challenge${which}: ` + cyan(`npx workshop play ${id}`)
     })
+  return isWhole ? [...formatOpenTicket(stage), ...challenges] : challenges
 }

@@ -15,6 +15,7 @@ export function needsSuites(commandLine: string): boolean {
 /** The reference solutions that a command may need, however much the student has written. */
 function referencesFor(commandLine: string): readonly Stage[] {
   if (commandLine.startsWith("npx workshop cli")) return [kvServerStage]
+  if (/^npx workshop hunt 7\b|--subject theirs/.test(commandLine)) return stagesOfWholeRaft
   if (/--(subject|on) reference/.test(commandLine)) return stages
 
   // The reference fuzzer and simulator are sealed with the suites. A kit without them builds both from the solutions.

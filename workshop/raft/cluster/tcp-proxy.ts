@@ -15,7 +15,7 @@ export class TcpProxy {
   onData: ((bytes: Buffer) => void) | undefined
 
   static async open(to: number): Promise<TcpProxy> {
-    const server = createServer().listen(0, "127.0.0.1")
+    const server = createServer({ noDelay: true }).listen(0, "127.0.0.1")
     await once(server, "listening")
     return new TcpProxy(server, to)
   }
@@ -23,7 +23,7 @@ export class TcpProxy {
   private constructor(server: Server, to: number) {
     this.#server = server.on("connection", (incoming) => {
       if (this.#isPartitioned) incoming.destroy()
-      else this.#join(incoming, createConnection({ port: to, host: "127.0.0.1" }))
+      else this.#join(incoming, createConnection({ port: to, host: "127.0.0.1", noDelay: true }))
     })
   }
 

@@ -19,6 +19,7 @@ import {
   type Stage,
 } from "../../course/stages.ts"
 import type { ResultShapes, RuleChecker } from "../invariants/rule-checker.ts"
+import type { Secrets } from "../tickets/secrets.ts"
 import type { Ticket, TicketName } from "./ticket.ts"
 import type { ReferenceTesting } from "../invariants/with-invariants.ts"
 
@@ -51,6 +52,9 @@ export const allEntries = [
   "ticketA",
   "crossing",
   "client",
+  "replica",
+  "replication",
+  "secrets",
 ] as const
 
 export type EntryName = (typeof allEntries)[number]
@@ -79,6 +83,9 @@ export const entries: Readonly<Record<EntryName, EntryPoint>> = {
   ticketA: { file: "tests/09-simulation/support/ticket-a.ts", stages: stagesOfWholeRaft },
   crossing: { file: `${entriesFolder}/crossing.ts`, stages: [kvServerStage, trafficLightStage] },
   client: { file: `${entriesFolder}/client.ts`, stages: [planningStage, systemStage] },
+  replica: { file: `${entriesFolder}/replica.ts`, stages: [kvServerStage, ...stagesOfWholeRaft, systemStage] },
+  replication: { file: `${entriesFolder}/replication.ts`, stages: stagesOfWholeRaft.filter(({ n }) => n <= 5) },
+  secrets: { file: "tests/support/tickets/index.ts", stages: [] },
 }
 
 /** What the tools rely on. The compiler compares each file with its type here, in `entry-points.test.ts`. */
@@ -96,4 +103,7 @@ export interface ExportsByEntry {
   readonly ticketA: Raft
   readonly crossing: Omit<TrafficLight, "startController">
   readonly client: Pick<System, "connectCluster">
+  readonly replica: Pick<Raft, "initialNode"> & Pick<System, "handle" | "startReplica">
+  readonly replication: Pick<Raft, "initialNode"> & Pick<RaftUnderTest["replication"], "lead" | "step">
+  readonly secrets: Secrets
 }

@@ -2,6 +2,10 @@
  * Finds the code that a command or a page is asked to run: the student's, the reference solution, or the code in a
  * folder.
  */
+import { exists } from "#host/files"
+import { theirRaft } from "../../course/their-raft.ts"
+import { UsageError } from "../../lib/usage-error.ts"
+import { absolutePath, rootOf } from "../../lib/roots.ts"
 import { parseStage, raftStages, type Stage } from "../../course/stages.ts"
 import {
   findSubject,
@@ -17,13 +21,22 @@ import { findBug } from "./changed-rafts.ts"
 import { isUnwritten } from "../../course/unwritten.ts"
 import { importedStages } from "../../course/imported-stages.ts"
 
+/** The reference solutions, with a Raft in one file in place of project 7's. */
+export const sourceWithRaft = (raftFile: string) => ({ ...referenceSource, sourceRoot: rootOf(raftFile), raftFile })
+
 /**
  * Finds the code that a tool runs. The functions that the student has not written yet fall back to the reference.
- * @param name  `mine`, `reference` or a folder
+ * @param name  `mine`, `reference`, `theirs` or a folder
  * @param last  the last project that is needed; the projects it uses are included
  * @throws NothingWritten if none of these projects has been started
  */
 export function findCode(name: string, last: Stage, on: CodeOwner | undefined): CodeSource {
+  if (name === theirRaft.subject) {
+    if (!exists(absolutePath(theirRaft.copy)))
+      throw new UsageError(`${theirRaft.copy} is missing. Run: npx workshop hunt 7`)
+    return sourceWithRaft(theirRaft.copy)
+  }
+
   const subject = findSubject(name, last)
   const source = codeSourceForTool(subject, last, on)
 
@@ -46,7 +59,8 @@ export async function loadForPage<T>(
   on: CodeOwner | undefined,
   load: (source: CodeSource, label: string, toFinish?: string) => Promise<T>,
 ): Promise<T> {
-  const label = { mine: `your ${noun}`, reference: `the reference ${noun}` }[name] ?? `the ${noun} in ${name}`
+  const labels = { mine: `your ${noun}`, reference: `the reference ${noun}`, [theirRaft.subject]: theirRaft.label }
+  const label = new Map(Object.entries(labels)).get(name) ?? `the ${noun} in ${name}`
   try {
     return await load(findCode(name, last, on), label)
   } catch (error) {

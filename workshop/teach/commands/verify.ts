@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from "node:fs"
 import { withCleanUp } from "../../lib/clean-up.ts"
-import { parseStage, stages } from "../../course/stages.ts"
+import { parseStage, stages, type Stage } from "../../course/stages.ts"
 import { UsageError } from "../../lib/usage-error.ts"
 import { print, progressLine } from "../../lib/text/output.ts"
 import { count, dim, green, icon, red, formatWarning, wrap, formatJson } from "../../lib/text/style.ts"
@@ -17,6 +17,7 @@ import { findCatchers, judge, whySurvived, type StageVerdict, type Tally } from 
 import type { Depth } from "../verify/depth.ts"
 import { runJobs } from "../verify/run-jobs.ts"
 import { safetyProblem } from "../verify/safety.ts"
+import { ticketProblems } from "../verify/tickets.ts"
 import { conclusiveKinds } from "../../test-runner/suite/protocol.ts"
 import { findBug } from "../../raft/loader/changed-rafts.ts"
 
@@ -64,15 +65,30 @@ export async function verify(projectArgument: string | undefined, options: Verif
   }
 
   const verdicts = wanted.map((stage) => judge(stage, results))
-  const isGood = verdicts.every((verdict) => verdict.problems.length === 0)
   const effort = `${count(runsIn(jobs), "run")} in ${((performance.now() - start) / 1000).toFixed(1)} s`
   print(dim("project  reference   skeleton   planted bugs  variants   required  lesson steps"))
   verdicts.forEach(printVerdict)
+  const areTicketsGood = await verifyTickets(wanted)
+  const isGood = areTicketsGood && verdicts.every((verdict) => verdict.problems.length === 0)
   if (isGood) warnOfClashingVariants(jobs, results)
 
   if (json !== undefined) writeFileSync(json, formatJson(verdicts))
   print(`\n${isGood ? green("Verification passed.") : red("Verification failed.")} ${dim(effort)}`)
   if (depth === "quick") print(dim(wrap(leftOutIfQuick, 0)))
+  return isGood
+}
+
+async function verifyTickets(wanted: readonly Stage[]): Promise<boolean> {
+  let isGood = true
+  for (const stage of wanted) {
+    const problems = await ticketProblems(stage)
+    if (problems?.length === 0) print(`${icon.pass} Project ${stage.n}'s ticket can be won, but not trivially.`)
+
+    for (const claim of problems ?? []) {
+      isGood = false
+      print(`${icon.fail} In project ${stage.n}'s ticket, it is not true that ${claim}.`)
+    }
+  }
   return isGood
 }
 

@@ -4,6 +4,7 @@ import { languages } from "../../course/project-files.ts"
 import { reviewOf, reviewsFolder } from "../../course/reviews.ts"
 import { readSkeletons } from "../../course/skeletons.ts"
 import { raftStages, referenceFolders, type Stage } from "../../course/stages.ts"
+import { theirRaft } from "../../course/their-raft.ts"
 import { readFiles, type Files } from "../../lib/files.ts"
 import { solutionIn } from "../../test-runner/progress/language.ts"
 import { copiedPaths } from "./contents.ts"
@@ -23,12 +24,12 @@ export function referencePaths(stage: Stage): readonly string[] {
 export function releasedFiles(added: readonly Stage[], releasedBefore: readonly Stage[] = []): Files {
   const files: Files = new Map(added.flatMap((stage) => [...withLinksForKit(referencePaths(stage))]))
 
-  // The capstone's answer is all of Raft, so it would give away any of these projects.
+  // The capstone's answer and the Raft of project 7's ticket would give away any of these projects.
   const withheld = raftStages.filter((stage) => !releasedBefore.includes(stage))
   const completesRaft = withheld.length > 0 && withheld.every((stage) => added.includes(stage))
   if (!completesRaft) return files
 
-  const answer = [...trackedFilesIn(capstone.solution), capstone.review]
+  const answer = [...trackedFilesIn(capstone.solution), capstone.review, theirRaft.original]
   return new Map([...files, ...withLinksForKit(answer, raftStages.flatMap(referencePaths))])
 }
 

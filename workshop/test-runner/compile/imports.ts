@@ -13,7 +13,7 @@ import { kit } from "../../course/sealed/kit-info.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"
 import { skippedProjects } from "../../course/skipped-projects.ts"
 import { isShipped } from "../../course/skeletons.ts"
-import { folder, referenceFolders, stages, type Stage } from "../../course/stages.ts"
+import { electionStage, folder, referenceFolders, stages, type Stage } from "../../course/stages.ts"
 import { courseRoot } from "../../lib/roots.ts"
 import { isAllReference, type CodeSource } from "./code-source.ts"
 import { mayFallBack, toReplace, type Fallback } from "./fallbacks.ts"
@@ -166,7 +166,10 @@ export class Imports {
 
     const stage = stages.find(({ name }) => path === `#${name}`)
     if (!stage) return refuse(`unknown project "${path}": use its folder name, such as "#04-the-log"`)
-    if (this.#source.referenceProjects.includes(stage.n)) return resolveToReference({ stage, file: "index.ts" })
+
+    const { raftFile, sourceRoot, referenceProjects } = this.#source
+    if (raftFile !== undefined && stage === electionStage) return { path: join(sourceRoot, raftFile) }
+    if (referenceProjects.includes(stage.n)) return resolveToReference({ stage, file: "index.ts" })
 
     const index = this.#files.pathOf(stage, "index.ts")
     if (!isFile(index)) return refuse(`cannot import "${path}": ${folder("projects", stage)}/index.ts is missing`)

@@ -94,7 +94,7 @@ describe("a repository that is made from a clone", () => {
 
     await mine.expectSuccess("tutor", "AGENTS.md")
     expect(mine.read("AGENTS.md")).toContain("node_modules/raft-workshop")
-    await mine.expectSuccess("diff 4 index.ts --yes", /^-.*\n[^]*^\+/m)
+    await mine.expectSuccess("diff 4 index.ts --yes", "raft-workshop/solutions/04-the-log/index.ts")
     await mine.expectSuccess("run docs/examples/09-histories.ts", "linearizable")
     await mine.expectSuccess("start 5 --language python", "projects/python")
     await mine.expectSuccess("reset 6 --yes", "reset")
@@ -110,7 +110,7 @@ describe("a repository that is made from a clone", () => {
     const address = await new Terminal(mine.start("book", "4", "--no-open")).waitFor(/(http:\S+)\s/)
 
     expect(await (await fetch(address)).text()).toContain("appendEntries")
-    expect((await fetch(new URL("/editor/worker.js", address))).status).toBe(200)
+    expect((await fetch(new URL("/editor/index.html", address))).status).toBe(200)
     expect(stampPackages(mine)).toEqual(before)
   })
 
@@ -137,7 +137,7 @@ describe("a repository that is made from a clone", () => {
     commitAll(clone)
 
     const work = mine.read(logFile)
-    await mine.expectSuccess(`update ${clone.path}`, new RegExp(`kept:\n  ${logFile}\n[^ ]`))
+    await mine.expectSuccess(`update ${clone.path}`, `were kept: ${logFile} To read`)
     expect(mine.read(logFile)).toBe(work)
     for (const path of [hints, "docs/learn/lab.md", "projects/python/bridge.ts"]) {
       expect(mine.read(path), path).toContain("// corrected")
@@ -154,7 +154,10 @@ describe("a repository that is made from a clone", () => {
   })
 })
 
-test("npx makes one from a git URL, and a clone of it goes on after npm start", weeklyIf(true), async () => {
+/** To install from git, npm first installs all of the course's own packages in a temporary clone. */
+const fromGit = { ...weeklyIf(true), timeout: 1_200_000 }
+
+test("npx makes one from a git URL, and a clone of it goes on after npm start", fromGit, async () => {
   const url = `git+${pathToFileURL(clone.path).href}`
   await shell(home, `npx --yes --allow-git=all ${url} init first`)
 
@@ -166,7 +169,7 @@ test("npx makes one from a git URL, and a clone of it goes on after npm start", 
   await takeProject4FromRedToGreen(second)
 })
 
-test("a clone's origin is pinned at its commit, without a password", weeklyIf(true), async () => {
+test("a clone's origin is pinned at its commit, without a password", fromGit, async () => {
   // Git takes this address to mean the clone, so nothing is asked of a server.
   const origin = "https://example.invalid/raft.git"
   vi.stubEnv("GIT_CONFIG_COUNT", "1")

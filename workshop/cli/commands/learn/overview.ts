@@ -18,7 +18,7 @@ import {
 } from "../../../test-runner/progress/progress.ts"
 import { planningStage, stages, type Stage } from "../../../course/stages.ts"
 import { languageFor } from "../../../test-runner/progress/language.ts"
-import { formatChallengesWon } from "../../report/challenges.ts"
+import { formatChallengesWon, formatOpenTicket } from "../../report/challenges.ts"
 import { formatCompletion } from "../../report/completion.ts"
 import { formatCourseEnd } from "../../report/course-end.ts"
 import { formatFirstStep } from "./start.ts"
@@ -98,6 +98,7 @@ function formatPages(current: Stage | undefined, point: StoppingPoint | undefine
 
   const lines: string[] = []
   if (review) lines.push(formatSuggestion(`The review of project ${finished.n}:`, cyan(shownPath(review))))
+  if (finished) lines.push(...formatOpenTicket(finished))
   if (lesson) lines.push(formatSuggestion("The lesson:", cyan(lesson)))
 
   const step = point ? point.step?.numberedStep : "1"

@@ -6,7 +6,9 @@ import { isMineOrReference } from "../../../course/whose.ts"
 import { withCleanUp } from "../../../lib/clean-up.ts"
 import { TestSession, type TestSelection, type SessionOptions } from "../../../test-runner/test-session.ts"
 import { readSpec } from "../../../course/spec.ts"
-import type { Stage } from "../../../course/stages.ts"
+import { replicationStage, type Stage } from "../../../course/stages.ts"
+import { formatSlowLeader } from "../../report/slow-leader.ts"
+import { print } from "../../../lib/text/output.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { testToInspect } from "./inspect.ts"
 import { testOnce } from "./test-once.ts"
@@ -46,6 +48,9 @@ export async function test(target: string | undefined, options: TestOptions): Pr
 
     const outcome = await testOnce(session, selection, options.types ?? false)
     if (options.json !== undefined) writeFileSync(options.json, formatJson(toJson(outcome)))
+
+    const hasFinishedReplication = stage === replicationStage && only.length === 0 && passes(outcome)
+    if (hasFinishedReplication) (await formatSlowLeader(await session.source())).forEach(print)
 
     return passes(outcome)
   })

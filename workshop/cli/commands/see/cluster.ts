@@ -1,6 +1,6 @@
 /**
- * The command `workshop cluster`, which runs a student's servers as real processes, and reads commands to kill or pause
- * them.
+ * The command `workshop cluster`, which runs a student's servers as real processes, and reads commands to kill, pause
+ * or partition them.
  */
 import { join, relative } from "node:path"
 import { createInterface } from "node:readline"
@@ -16,7 +16,13 @@ import { stateFolder } from "../../../lib/roots.ts"
 import { print } from "../../../lib/text/output.ts"
 import { bold, dim, green, wrap } from "../../../lib/text/style.ts"
 import { DataOrigin, switchData, withoutOperatorAdvice } from "../../../raft/cluster/student-data.ts"
-import { LocalCluster, type Ports, type ServerState } from "../../../raft/cluster/local-cluster.ts"
+import {
+  LocalCluster,
+  openProxies,
+  serverNames,
+  type Ports,
+  type ServerState,
+} from "../../../raft/cluster/local-cluster.ts"
 import { findCode } from "../../../raft/loader/find-code.ts"
 import { bundleServer } from "../../../test-runner/bundle/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../../test-runner/compile/fallbacks.ts"
@@ -33,7 +39,7 @@ interface ClusterOptions {
   readonly fresh: boolean
 }
 
-const help = "kill <server|leader>   pause <server|leader>   start <server>   heal   help   quit"
+const help = "kill, pause or partition <server|leader>   start <server>   heal   help   quit"
 
 const pollIntervalMs = 250
 
@@ -57,7 +63,8 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     const onLine = (id: string, line: string): void => {
       print(dim(`${id} ${withoutOperatorAdvice(line)}`))
     }
-    const local = new LocalCluster({ ports, server, folder, fresh, onLine })
+    const connections = await openProxies(serverNames(ports.length), ports)
+    const local = new LocalCluster({ ports, server, folder, fresh, onLine, connections })
     after(() => local.close())
     // If its output is closed early, as by `head`, this process exits without cleaning up.
     process.once("exit", () => local.ids.forEach((id) => local.kill(id)))
@@ -138,16 +145,27 @@ function describeState({ id, health, status }: ServerState): string {
 
 /** Reads commands, one per line, until `quit`. */
 async function runCommands(local: LocalCluster): Promise<void> {
+  const partitioned = new Set<string>()
+
+  function partition(id: string): void {
+    partitioned.add(id)
+    local.isolate([...partitioned])
+    print(`${id}  port ${local.port(id)}  cut off from the other servers, but not from clients`)
+  }
+
   for await (const line of createInterface({ input: process.stdin })) {
     const [name = "", target = ""] = line.trim().split(/\s+/)
     if (name === "quit") return
 
     if (name === "heal") {
+      partitioned.clear()
+      local.isolate([])
       local.heal()
-    } else if (name === "kill" || name === "pause" || name === "start") {
+    } else if (name === "kill" || name === "pause" || name === "start" || name === "partition") {
       const id = target === "leader" ? await local.currentLeader() : target
       if (id === undefined) print("there is currently no leader")
       else if (!local.ids.includes(id)) print(`${line.trim()}: unknown server; available: ${local.ids.join(", ")}`)
+      else if (name === "partition") partition(id)
       else if (name !== "start" && !["running", "paused"].includes(local.healthOf(id))) print(`${id} is not running`)
       else local[name](id)
     } else {
