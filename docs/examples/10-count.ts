@@ -1,15 +1,9 @@
-// Counts to a thousand through your client. With the argument `without-session`, it never resends a command.
+// Counts to a thousand through your client.
 import { setTimeout as wait } from "node:timers/promises"
 import { connectCluster } from "#10-the-system"
 
-const [mode] = process.argv.slice(2)
-if (mode !== undefined && mode !== "without-session") {
-  console.error(`Give no argument, or without-session, and not "${mode}".`)
-  process.exit(2)
-}
-
 const addresses = [8001, 8002, 8003].map((port) => ({ host: "127.0.0.1", port }))
-const client = connectCluster({ addresses, once: mode === undefined, timeoutMs: 60_000 })
+const client = connectCluster({ addresses, timeoutMs: 60_000 })
 
 try {
   await client.command("SET", "count", "0")

@@ -6,6 +6,8 @@ export class TcpProxy {
   readonly #server: Server
   /** Maps each socket to the one its data is forwarded to. */
   readonly #ends = new Map<Socket, Socket>()
+  readonly #to: number
+  readonly port: number
   #isPartitioned = false
   #silent = false
   /**
@@ -14,21 +16,34 @@ export class TcpProxy {
    */
   onData: ((bytes: Buffer) => void) | undefined
 
-  static async open(to: number): Promise<TcpProxy> {
-    const server = createServer({ noDelay: true }).listen(0, "127.0.0.1")
+  /** @param port  by default, any free one */
+  static async open(to: number, port = 0): Promise<TcpProxy> {
+    const server = createServer({ noDelay: true }).listen(port, "127.0.0.1")
     await once(server, "listening")
     return new TcpProxy(server, to)
   }
 
   private constructor(server: Server, to: number) {
+    this.#to = to
+    this.port = (server.address() as AddressInfo).port
     this.#server = server.on("connection", (incoming) => {
       if (this.#isPartitioned) incoming.destroy()
       else this.#join(incoming, createConnection({ port: to, host: "127.0.0.1", noDelay: true }))
     })
   }
 
-  get port(): number {
-    return (this.#server.address() as AddressInfo).port
+  /**
+   * Listens only while a connection could get through. Otherwise a server that keeps trying would be accepted and cut
+   * off again and again, and would tell its operator each time.
+   */
+  async listenIfReachable(): Promise<void> {
+    if (this.#ends.size > 0) return
+
+    const isReachable = (await isListening(this.#to)) && !this.#isPartitioned
+    if (isReachable === this.#server.listening) return
+
+    if (isReachable) this.#server.listen(this.port, "127.0.0.1")
+    else this.#server.close()
   }
 
   /** While this is true, existing connections are closed and new ones refused. */
@@ -68,4 +83,14 @@ export class TcpProxy {
     })
     if (!this.#silent) socket.pipe(other)
   }
+}
+
+async function isListening(port: number): Promise<boolean> {
+  const socket = createConnection({ port, host: "127.0.0.1" })
+  return await once(socket, "connect")
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy())
 }

@@ -42,6 +42,7 @@ interface ClusterOptions {
 const help = "kill, pause or partition <server|leader>   start <server>   heal   help   quit"
 
 const pollIntervalMs = 250
+const proxyIntervalMs = 25
 
 /** `workshop cluster`: runs project 10 or 11 servers as processes on this machine, until `quit`. */
 export async function cluster(options: ClusterOptions): Promise<void> {
@@ -73,6 +74,11 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     print(bold(`Cluster · ${ports.length} servers from project ${project} · ${subject}${describeUnwritten(fallbacks)}`))
     print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
     if (aside !== undefined) print(wrap(describeAside(aside), 0))
+
+    const refreshProxies = () => Promise.all([...connections.values()].map((proxy) => proxy.listenIfReachable()))
+    await refreshProxies()
+    const timer = setInterval(() => void refreshProxies(), proxyIntervalMs)
+    after(() => clearInterval(timer))
 
     local.heal()
     after(() => process.stdin.destroy()) // an open stdin would keep the process alive
