@@ -23,6 +23,7 @@ import {
   type Ports,
   type ServerState,
 } from "../../../raft/cluster/local-cluster.ts"
+import type { TcpProxy } from "../../../raft/cluster/tcp-proxy.ts"
 import { findCode } from "../../../raft/loader/find-code.ts"
 import { bundleServer } from "../../../test-runner/bundle/bundle.ts"
 import { describeUnwritten, formatReplacedWork } from "../../../test-runner/compile/fallbacks.ts"
@@ -75,15 +76,21 @@ export async function cluster(options: ClusterOptions): Promise<void> {
     print(dim(`connect with: npx workshop cli -p ${options.port}\n${help}`))
     if (aside !== undefined) print(wrap(describeAside(aside), 0))
 
-    const refreshProxies = () => Promise.all([...connections.values()].map((proxy) => proxy.listenIfReachable()))
-    await refreshProxies()
-    const timer = setInterval(() => void refreshProxies(), proxyIntervalMs)
-    after(() => clearInterval(timer))
+    const stop = new AbortController()
+    after(() => stop.abort())
+    void refreshProxies([...connections.values()], stop.signal)
 
     local.heal()
     after(() => process.stdin.destroy()) // an open stdin would keep the process alive
     await Promise.race([watch(local, () => origin.write(code)), runCommands(local)])
   })
+}
+
+async function refreshProxies(proxies: readonly TcpProxy[], signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    await Promise.all(proxies.map((proxy) => proxy.listenIfReachable()))
+    await wait(proxyIntervalMs)
+  }
 }
 
 const describeAside = (aside: string): string =>
