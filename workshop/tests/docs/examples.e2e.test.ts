@@ -2,26 +2,32 @@
 import { describe, expect, test } from "vitest"
 import { documents } from "../../book/pages.ts"
 import { memoize } from "../../lib/memoize.ts"
-import { Clone, SharedClone } from "../helpers/clone.ts"
-import { examplesIn, runExample } from "./examples.ts"
+import { LightClone, SharedClone } from "../helpers/clone.ts"
+import { canRunInProcess, examplesIn, runExample, runInClone } from "./examples.ts"
 import { expectAsShown, matchesOutput, updateOutput } from "./rewrite.ts"
 import { huntPage, writeExampleNemesis, writeUpToExperiment, writeWithBug } from "./students.ts"
 
 const clone = new SharedClone()
 const allExamples = documents(clone.path).flatMap(examplesIn)
 const examples = allExamples.filter(({ isInOrder }) => !isInOrder)
+const onSkeletons = examples.filter(({ bug, experiment }) => bug === undefined && experiment === undefined)
 
 describe.concurrent("in a fresh clone", () => {
   // Several documents may show the same command.
   const runOnce = memoize((command: string) => runExample(command, clone.path))
 
-  for (const example of examples.filter(({ bug, experiment }) => bug === undefined && experiment === undefined)) {
+  for (const example of onSkeletons.filter(({ command }) => !canRunInProcess(command))) {
     test(example.location, () => expectAsShown(example, runOnce(example.command)))
   }
 })
 
-describe("on a student's code", () => {
-  const student = new Clone()
+describe("one at a time, in a student's clone", () => {
+  const student = new LightClone()
+  const runOnce = memoize((command: string) => runInClone(command, student))
+
+  for (const example of onSkeletons.filter(({ command }) => canRunInProcess(command))) {
+    test(example.location, () => expectAsShown(example, runOnce(example.command)))
+  }
 
   for (const example of examples) {
     const { location, command, bug, experiment } = example
@@ -29,12 +35,12 @@ describe("on a student's code", () => {
     if (experiment !== undefined) {
       test(location, async () => {
         writeUpToExperiment(student, experiment)
-        await expectAsShown(example, runExample(command, student.path))
+        await expectAsShown(example, runInClone(command, student))
       })
     } else if (bug !== undefined) {
       test(location, async () => {
         writeWithBug(student, bug)
-        await expectAsShown(example, runExample(command, student.path))
+        await expectAsShown(example, runInClone(command, student))
       })
     }
   }
@@ -44,7 +50,7 @@ describe("on a student's code", () => {
     if (!example) return expect.fail("the page's example has lost its marker")
 
     writeExampleNemesis(student)
-    await expectAsShown(example, runExample(example.command, student.path))
+    await expectAsShown(example, runInClone(example.command, student))
   })
 })
 

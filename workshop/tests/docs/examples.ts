@@ -6,7 +6,7 @@ import { makeTempFolder } from "#host/temp-folders"
 import type { Document } from "../../book/markdown.ts"
 import { optimizeLater } from "../../test-runner/process/node-options.ts"
 import { escapeRegExp } from "./escape-regexp.ts"
-import { childEnvironment, runToEnd } from "../helpers/clone.ts"
+import { childEnvironment, runToEnd, type LightClone } from "../helpers/clone.ts"
 import { wordsOf } from "./shell.ts"
 
 /** A command in a document, and the output shown for it. If none is shown, any output is accepted. */
@@ -75,6 +75,21 @@ const programs: Readonly<Record<string, string>> = {
 /** With these, a command of a few seconds spends less time on compiling and on collecting garbage. */
 const nodeOptions = [...optimizeLater, "--min-semi-space-size=32"]
 
+/** These depend on the machine. */
+const progressLines = /^… .*\n/gm
+
+/** Whether a command prints the same in a `LightClone`: it runs no suite, and names no file or program. */
+export const canRunInProcess = (command: string): boolean =>
+  /^npx workshop (search|simulate|exhaust|hunt)\b(?!.* --(trace|program) )/.test(command)
+
+/** Like `runExample`, but without a new process if that makes no difference. */
+export async function runInClone(command: string, clone: LightClone): ReturnType<typeof runExample> {
+  if (!canRunInProcess(command)) return await runExample(command, clone.path)
+
+  const { code, out, err } = await clone.workshop(...wordsOf(command).slice(2))
+  return { code, printed: (out + err).replace(progressLines, "") }
+}
+
 /**
  * Runs a command in a repository.
  * @returns its exit code and its output
@@ -102,8 +117,6 @@ export async function runExample(
   closeSync(output)
   const { code } = await runToEnd(child)
 
-  // These depend on the machine.
-  const progressLines = /^… .*\n/gm
   return { code, printed: readFileSync(file, "utf8").replace(progressLines, "") }
 }
 

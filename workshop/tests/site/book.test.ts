@@ -260,24 +260,10 @@ browserTest("in project 7's lesson, the code fits its column, and an answer play
   await answer.getByRole("img", { name: "but refuses" }).waitFor()
 })
 
-browserTest("in project 4's lesson, the code fits its column, and a folded index leads to each rule", async () => {
-  const page = await visit("projects/04-the-log/", { viewport: laptop })
-  expect(await page.evaluate(overflowScript)).toBe(0)
-
-  const link = page.getByRole("link", { name: "Only a conflict removes entries" })
-  expect(await link.isVisible()).toBe(false)
-
-  await page.getByText("Show this page's 15 rules").click()
-  await link.click()
-
-  await expect.poll(() => page.evaluate(outOfSightScript("#rule-11")), { timeout: hangTimeoutMs }).toEqual([])
-  expect(await page.locator("#rule-11").innerText()).toMatch(/^Rule 11\s+Only a conflict/)
-})
-
-browserTest.for(["light", "dark"] as const)(
-  "in the %s theme, a lesson's parts are marked, share one column, and have no problem of accessibility",
-  async (colorScheme) => {
-    const page = await visit("projects/04-the-log/#step-4-store-entries-that-fit", { viewport: laptop, colorScheme })
+browserTest(
+  "a lesson's parts are marked, fit one column and are accessible, and its index leads to a rule",
+  async () => {
+    const page = await visit("projects/04-the-log/#step-4-store-entries-that-fit", { viewport: laptop })
 
     expect(await page.locator(".task .wrong-code").first().innerText()).toMatch(/^wrong on purpose.*const kept/is)
     expect(await page.locator(".prediction").last().innerText()).toMatch(/^PREDICT\s+n2 has.*Answer$/s)
@@ -285,9 +271,24 @@ browserTest.for(["light", "dark"] as const)(
 
     const widths = "[...document.querySelectorAll('.vp-doc > div > *')].map((block) => block.offsetWidth)"
     expect(await page.evaluate(`new Set(${widths}).size`)).toBe(1)
+    expect(await page.evaluate(overflowScript)).toBe(0)
+
+    expect(await accessibilityProblems(page)).toEqual([])
+    await page.emulateMedia({ colorScheme: "dark" })
+    await page.locator("html.dark").waitFor()
     expect(await accessibilityProblems(page)).toEqual([])
 
     await page.locator(".outline-link.active", { hasText: "Step 4" }).waitFor()
+
+    const link = page.getByRole("link", { name: "Only a conflict removes entries" })
+    expect(await link.isVisible()).toBe(false)
+
+    await page.getByText("Show this page's 15 rules").click()
+    await link.click()
+
+    await expect.poll(() => page.evaluate(outOfSightScript("#rule-11")), { timeout: hangTimeoutMs }).toEqual([])
+    expect(await page.locator("#rule-11").innerText()).toMatch(/^Rule 11\s+Only a conflict/)
+
     await page.setViewportSize(phone)
     await page.evaluate("document.querySelector('#step-5-survive-a-late-message').scrollIntoView()")
     await page.getByRole("button", { name: "Step 5: Survive" }).waitFor()

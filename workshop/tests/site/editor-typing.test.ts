@@ -15,7 +15,9 @@ const translateScript = `for (const element of document.querySelectorAll("#resul
 }`
 
 browserTest("a student types a line, looks up types, and reads the console of a translated page", async () => {
-  const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)
+  const editor = await EditorPage.open(await newVisitor({ viewport: { width: 320, height: 640 } }), `${site}editor/#4`)
+  await fitNarrowPhone(editor)
+  await editor.page.setViewportSize(laptop)
   await editor.waitUntilLoaded()
 
   // Loading TypeScript and the lessons takes seconds, so these steps share one editor.
@@ -24,6 +26,23 @@ browserTest("a student types a line, looks up types, and reads the console of a 
   await useKeyboardOnly(editor)
   await lookUpTypes(editor)
 })
+
+/** The editor fits a narrow phone, and has room for code on one that is held sideways. */
+async function fitNarrowPhone(editor: EditorPage): Promise<void> {
+  const { page } = editor
+  const width = () => page.evaluate("document.documentElement.scrollWidth")
+
+  expect(await width()).toBe(320)
+  await editor.press("Code")
+  await editor.verdict()
+  expect(await width()).toBe(320)
+
+  await page.setViewportSize({ width: phone.height, height: phone.width })
+  expect((await page.locator(".cm-scroller").boundingBox())?.height).toBeGreaterThan(200)
+
+  await page.setViewportSize(phone)
+  await editor.press("Lesson")
+}
 
 /** The verdict and a hint stay in place while a line is half typed, and Enter ends the line. */
 async function typeFirstLine(editor: EditorPage): Promise<void> {
@@ -148,21 +167,6 @@ async function lookUpTypes(editor: EditorPage): Promise<void> {
   expect(lesson).toContain("Run the fuzzer now.")
   expect(lesson).not.toMatch(/npx |npm |terminal/)
 }
-
-browserTest("the editor fits a narrow phone, and has room for code on one that is held sideways", async () => {
-  const visitor = await newVisitor({ viewport: { width: 320, height: 640 } })
-  await withhold(visitor, "types-worker.js")
-  const editor = await EditorPage.open(visitor, `${site}editor/#4`)
-  const width = () => editor.page.evaluate("document.documentElement.scrollWidth")
-
-  expect(await width()).toBe(320)
-  await editor.press("Code")
-  await editor.verdict()
-  expect(await width()).toBe(320)
-
-  await editor.page.setViewportSize({ width: phone.height, height: phone.width })
-  expect((await editor.page.locator(".cm-scroller").boundingBox())?.height).toBeGreaterThan(200)
-})
 
 browserTest("the code has room, and the panes can be resized and folded, and stay so", async () => {
   const visitor = await newVisitor()

@@ -7,6 +7,7 @@ import { join } from "node:path"
 import { type Browser, type BrowserContext, type Locator, type Page } from "playwright-core"
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest"
 import { filesIn } from "../../lib/files.ts"
+import { isRelative, linksIn as markdownLinksIn } from "../../lib/text/markdown-links.ts"
 import { withhold } from "../editor/editor-page.ts"
 import { hostSite, siteFolder as site } from "../editor/hosted-site.ts"
 import { hasBrowser, browserTest, launchBrowser, outOfSightScript, phone } from "../helpers/browser.ts"
@@ -152,8 +153,8 @@ test("every page has a preview: its title, a description and a picture", () => {
     const image = tag("image")
     expect(image, path).toMatch(/preview\.png$/)
 
-    const isRelative = !URL.canParse(image)
-    if (isRelative) expect(fileAt(new URL(image, base + path).href), path).toBeDefined()
+    const isOnSite = !URL.canParse(image)
+    if (isOnSite) expect(fileAt(new URL(image, base + path).href), path).toBeDefined()
   }
 
   expect(read("projects/07-leader-election/index.html")).toMatch(/og:description" content="A cluster that needs /)
@@ -255,12 +256,15 @@ browserTest("the lab's links to a scene and to a spec", async () => {
   await follow(page.locator("#scenes a.item").first())
 })
 
-browserTest("the links in the slides' notes lead to files", async () => {
-  for (const deck of filesIn("slides", site).filter((path) => path.endsWith(".html"))) {
-    const page = await visit(deck)
-    const addresses = await page.evaluate<string[]>("[...document.links].map(({ href }) => href)")
-    expect(addresses.filter((address) => address.startsWith(new URL(base).origin) && !fileAt(address))).toEqual([])
+// A deck's page has its Markdown, which only the browser renders.
+test("the links in the slides' notes lead to files", () => {
+  const decks = pages.filter((path) => path.startsWith("slides/"))
+  const addresses = decks.flatMap((deck) =>
+    markdownLinksIn(read(deck))
+      .filter((link) => isRelative(link) && !link.isPicture)
+      .map(({ target }) => new URL(target, base + deck).href),
+  )
 
-    await page.close()
-  }
+  expect(addresses).not.toEqual([])
+  expect(addresses.filter((address) => !fileAt(address))).toEqual([])
 })

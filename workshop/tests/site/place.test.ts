@@ -2,7 +2,7 @@
 import type { Browser, BrowserContext, Page } from "playwright-core"
 import { afterAll, describe, expect, onTestFinished, test } from "vitest"
 import { memoize } from "../../lib/memoize.ts"
-import { EditorPage } from "../editor/editor-page.ts"
+import { EditorPage, withhold } from "../editor/editor-page.ts"
 import { hostSite } from "../editor/hosted-site.ts"
 import { atExperiment, logFile } from "../editor/student-work.ts"
 import { hasBrowser, hasFirefox, laptop, launchBrowser, launchFirefox, phone } from "../helpers/browser.ts"
@@ -95,8 +95,12 @@ describe.each(setups)("in $name", ({ name, launch, viewport, isInstalled }) => {
   })
 
   test("the editor keeps the work and the open counterexample through a reload", options, async () => {
-    const editor = await EditorPage.open(await newVisitor(), `${site}editor/#4`)
-    await editor.waitUntilLoaded()
+    const visitor = await newVisitor()
+    const loadsEverything = name !== "Chromium" // in which the editor's own tests do that
+    if (!loadsEverything) await withhold(visitor, "types-worker.js")
+
+    const editor = await EditorPage.open(visitor, `${site}editor/#4`)
+    await (loadsEverything ? editor.waitUntilLoaded() : editor.verdict())
     expect(await editor.runCommand("Run search")).toContain("Write steps 1 to 4 of project 4 first")
 
     await editor.write(atExperiment("4/replace-the-rest")[logFile] ?? "")

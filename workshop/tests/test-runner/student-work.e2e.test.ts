@@ -56,5 +56,6 @@ test("invariants that follow project 8's rules literally are fast enough for who
     files.get("projects/08-testing/properties-literal.ts") ?? expect.fail(),
   )
 
-  await expectToPass(simulationStage, files, (info) => groupOf(info) === "9e")
+  // The longest run, and one with faults, whose options the other tests of 9e share.
+  await expectToPass(simulationStage, files, ({ id }) => id === "9e.3" || id === "9e.4")
 })

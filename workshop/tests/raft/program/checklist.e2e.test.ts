@@ -35,9 +35,15 @@ test.for(Object.entries(correctDesigns))("no scenario fails a Raft that %s", asy
 
 test.for(mistakes)("a Raft that $behaviour fails, and the lab shows it", async ({ milestone, scenario, edits }) => {
   const program = answerWith(...edits)
-  const earlier = `search --milestone ${milestone - 1} --schedules 1`
-  if (milestone - 1 === milestones.adapter.n) await runWithProgram(program, earlier, success, "is reached")
-  else await expectNothingFound(program, earlier, "no violation")
+
+  // The run below shows that the earlier scenarios pass, so one mistake for each milestone is enough here. But from
+  // milestone 4 on, those scenarios have another network.
+  const isFirst = mistakes.find((each) => each.milestone === milestone)?.edits === edits
+  if (isFirst || milestone === milestones.network.n) {
+    const earlier = `search --milestone ${milestone - 1} --schedules 1`
+    if (milestone - 1 === milestones.adapter.n) await runWithProgram(program, earlier, success, "is reached")
+    else await expectNothingFound(program, earlier, "no violation")
+  }
 
   const out = await runWithProgram(program, `search --milestone ${milestone}`, failure, `lab ${scenario} --program`)
   const opened = openProgram({ program, milestone })

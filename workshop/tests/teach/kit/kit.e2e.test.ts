@@ -244,7 +244,6 @@ describe("a student", () => {
     expect((await fetch(`${address}raft-reference.js`)).status).toBe(404)
 
     await student.expectSuccess("", /✔ 4 The log[^✔]*★/)
-    expect(await student.expectSuccess("test 4", "✔")).not.toContain("late-post")
 
     await server.end()
     expectNoSolutionOnDisk(student)
@@ -340,11 +339,13 @@ test("the capstone works in a kit, and its answer comes with the last of project
   const answerFiles = () => filesIn("solutions", student.path).filter((path) => path.includes("my-raft"))
   await instructor.expectSuccess(`kit ${student.path} --with-reference 4,6,7`, "projects 4, 6 and 7")
   expect(answerFiles()).toEqual([])
+  await student.expectUsageError("hunt 7", "not all released")
 
   git(student.path, ["add", "--all"])
   git(student.path, ["commit", "--message", "Release solutions"])
   await instructor.expectSuccess(`kit ${student.path} --with-reference 5`, "project 5")
   expect(answerFiles()).toEqual([...filesIn(capstone.solution), capstone.review])
+  await student.expectFailure("hunt 7", "A write is gone")
 })
 
 test.each([

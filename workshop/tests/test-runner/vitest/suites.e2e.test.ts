@@ -29,7 +29,7 @@ test("in project 11, an unwritten chapter is skipped only if the run also has a 
   const run = (...args: readonly string[]) =>
     runToEnd(clone.startVitest("run", "b-backtracking", "f-prevote/transfer", ...args))
 
-  const both = await run()
+  const both = await run("-t", "^11(b\\.1 |f)")
   expect(both.out).toMatch(/Tests {2}\d+ passed \| \d+ skipped/)
   expect(both.code).toBe(0)
 

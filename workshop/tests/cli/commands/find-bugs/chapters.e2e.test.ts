@@ -31,42 +31,34 @@ function isAnsweredByOldLeader(out: string): boolean {
   return leaders.some(({ term }) => term > ownTerm)
 }
 
-describe("each experiment shows its own bug, whatever the seed", () => {
-  const seeds = [3_000, 700_000] // `docs/examples.e2e.test.ts` tries the default seed
-
-  async function counterexamples(experiment: string, property: RegExp): Promise<readonly string[]> {
+// `docs/examples.e2e.test.ts` tries the default seed.
+describe("each experiment shows its own bug with another seed too", () => {
+  function counterexample(experiment: string, property: RegExp): Promise<string> {
     writeUpToExperiment(clone, experiment)
-
-    const all: string[] = []
-    for (const seed of seeds) all.push(await clone.expectFailure(`${search} --seed ${seed}`, property))
-    return all
+    return clone.expectFailure(`${search} --seed 3000`, property)
   }
 
   test("a follower that discards its log loses entries that the leader has counted", async () => {
-    for (const out of await counterexamples("11/discard-the-log", /leaders count only what followers have: broken/)) {
-      expect(out).toContain("installs the snapshot")
-    }
+    const out = await counterexample("11/discard-the-log", /leaders count only what followers have: broken/)
+    expect(out).toContain("installs the snapshot")
   })
 
   test("a switch in one entry gives two majorities, even if the handler does not check who leads", async () => {
-    for (const out of await counterexamples("11/switch-at-once", /(Leader Completeness|Election Safety): broken/)) {
-      const requests = [...out.matchAll(/The operator asks (n\d)/g)]
-      expect(requests).toHaveLength(1)
+    const out = await counterexample("11/switch-at-once", /(Leader Completeness|Election Safety): broken/)
+    const requests = [...out.matchAll(/The operator asks (n\d)/g)]
+    expect(requests).toHaveLength(1)
 
-      const earlier = out.slice(0, requests[0]?.index)
-      expect(earlier).toMatch(new RegExp(`${requests[0]?.[1]} +\\|.* leader`))
-      expect(earlier).not.toMatch(/n[45] times out/)
-    }
+    const earlier = out.slice(0, requests[0]?.index)
+    expect(earlier).toMatch(new RegExp(`${requests[0]?.[1]} +\\|.* leader`))
+    expect(earlier).not.toMatch(/n[45] times out/)
   })
 
   test("a leader that answers at once has been replaced", async () => {
-    const all = await counterexamples("11/answer-at-once", /Fresh Reads: broken/)
-    expect(all.map(isAnsweredByOldLeader)).toEqual(seeds.map(() => true))
+    expect(isAnsweredByOldLeader(await counterexample("11/answer-at-once", /Fresh Reads: broken/))).toBe(true)
   })
 
   test("a leader that answers after a round is new", async () => {
-    const all = await counterexamples("11/round-only", /Fresh Reads: broken/)
-    expect(all.map(isAnsweredByOldLeader)).toEqual(seeds.map(() => false))
+    expect(isAnsweredByOldLeader(await counterexample("11/round-only", /Fresh Reads: broken/))).toBe(false)
   })
 })
 

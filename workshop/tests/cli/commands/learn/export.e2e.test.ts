@@ -88,11 +88,16 @@ async function expectBrokenRaftFound(exported: Exported): Promise<void> {
   expect(await exported.expectFailure("npm run fuzz -- --seed 1 --runs 1000")).toContain("a leader is elected")
 }
 
-test("with project 11's servers, the tests find a snapshot that discards a follower's later entries", async () => {
+test("an export keeps the line that makes a step from a begun feature, and its tests find a bad snapshot", async () => {
   writeUpToExperiment(clone, "11/keep-the-log")
   clone.edit("projects/11-the-rest-of-raft/snapshots.ts", "=== lastIncludedTerm ?", "=== -1 ?")
+
+  const election = "projects/07-leader-election/index.ts"
+  clone.write(election, skeletons[election] ?? "")
+  clone.edit(election, "electionTimeout: (node) => undefined", "electionTimeout: (node) => campaign(node)")
   const exported = new Exported()
-  await clone.expectSuccess(`export ${exported.path} --project 11`, "npm")
+  await clone.expectSuccess(`export ${exported.path} --project 11`, "`step`")
+  expect(exported.read(election)).toContain("= compose(election, replication, commitment)")
   exported.install()
 
   expect(await exported.expectFailure("npm test")).toContain("installs the snapshot")
@@ -115,7 +120,10 @@ test("an export's tests find lost writes, lost votes, commands that count twice,
   edit("projects/10-the-system/journal.ts", "\n      folder.fsync(name)", "")
   edit("projects/10-the-system/machine.ts", "sequence === session.sequence", "false")
 
-  const report = await exported.expectFailure("vitest run power-failure/journal retries --reporter verbose")
+  const names = "handleAll.*three servers|gets its first reply"
+  const report = await exported.expectFailure(
+    `vitest run power-failure/journal retries -t "${names}" --reporter verbose`,
+  )
   expect(report).toMatch(/× .* handleAll > 'three servers' > no term and no vote is forgotten/)
   expect(report).toMatch(/× .* handleAll > 'three servers' > any majority still has every acknowledged write/)
   expect(report).toMatch(/× .* a retry counts once and gets its first reply/)
@@ -217,14 +225,4 @@ test("nothing is written without work, or into a folder that has files", async (
   writeFiles(exported.path, [[".hidden", "mine"]])
   await clone.expectUsageError(`export ${exported.path}`, exported.path)
   expect(exported.files()).toEqual([".hidden"])
-})
-
-test("an export keeps the skeleton's line that makes a step from a begun feature", async () => {
-  const path = "projects/07-leader-election/index.ts"
-  clone.edit(path, "electionTimeout: (node) => undefined", "electionTimeout: (node) => campaign(node)")
-  const exported = new Exported()
-
-  await clone.expectSuccess(`export ${exported.path}`, "`step`")
-
-  expect(exported.read(path)).toContain("= compose(election, replication, commitment)")
 })

@@ -5,7 +5,7 @@ import { specOf } from "../../../../course/spec.ts"
 import { electionStage, fullStage, logStage, parseStage, planningStage } from "../../../../course/stages.ts"
 import { findStoppingPoint } from "../../../../test-runner/diagnosis/stopping-point.ts"
 import { canBuildOn, currentStage, isDone } from "../../../../test-runner/progress/progress.ts"
-import { savedResult, wonLevels } from "../../../../test-runner/progress/saved-results.ts"
+import { savedResult, saveWin, wonLevels } from "../../../../test-runner/progress/saved-results.ts"
 import { notLoading, notWritten, wrongResult } from "../../../helpers/made-up-suites.ts"
 import { Student } from "../../../helpers/student.ts"
 
@@ -225,6 +225,13 @@ test("saved results in an unknown format are ignored, and the levels that were w
   expect(savedResult(parseStage("1"))).toBeUndefined()
   expect(savedResult(logStage)).toBeDefined()
   expect(wonLevels()).toEqual(["vote-often"])
+})
+
+test("a challenge is offered until it is won", async () => {
+  expect(await student.finish("04-the-log")).toContain("late-post")
+
+  saveWin("late-post")
+  expect(await student.succeeds("test 4")).not.toContain("late-post")
 })
 
 describe("hints", () => {
