@@ -31,9 +31,9 @@ export const fiveRafts: readonly Suspect[] = [
   {
     name: "Elm",
     bug: "count-dup-votes",
-    report: "Two leaders in one term, in production. Our three test machines have never shown it.",
+    report: "Two leaders in one term, in production. Our test cluster runs the same build, and has never shown it.",
     hints: [
-      "What does Elm's production have that its test machines lack? In a cluster of three, how many votes does a candidate need besides its own?",
+      "What might Elm's production have that its test cluster lacks? In a cluster of three, how many votes does a candidate need besides its own?",
       "Try --servers 5. If Elm survives that too, check that your fuzzer sometimes delivers a vote twice. One fixed mix of faults rarely suits every bug, so you could draw a new mix for each schedule, from its seed. That is called swarm testing.",
     ],
     cause: "A candidate counts a vote twice if it arrives twice. Among three servers, one vote is enough anyway.",

@@ -37,6 +37,7 @@ function hasStalemate({ initialNode, step }: Raft): boolean {
 
 export const theirMistakes: TheirMistakes = {
   hasStalemate,
+  evidence: "It still happens with the survivors' logs, whose entries have the terms 1 1 1 and 1 2.",
 
   lostWrite: {
     hints: [

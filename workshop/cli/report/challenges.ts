@@ -58,11 +58,10 @@ export function formatOpenChallenges({ stage, tests }: SuiteOutcome, isWhole: bo
     return hasRun && passingMilestones(stage).some(({ name }) => name === group)
   }
 
-  const challenges = challengesOf(stage)
+  return challengesOf(stage)
     .filter((level) => !isWon(level) && isDue(level))
     .map(({ id, challenge }) => {
       const which = challenge?.chapter === undefined ? "" : ` for chapter ${challenge.chapter}`
       return `Optional challenge${which}: ` + cyan(`npx workshop play ${id}`)
     })
-  return isWhole ? [...formatOpenTicket(stage), ...challenges] : challenges
 }

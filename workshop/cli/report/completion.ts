@@ -10,6 +10,7 @@ import {
   systemStage,
   type Stage,
 } from "../../course/stages.ts"
+import { formatOpenTicket } from "./challenges.ts"
 import { formatCourseEnd } from "./course-end.ts"
 import { hasReference } from "../../course/sealed/kit-info.ts"
 import { readSpec } from "../../course/spec.ts"
@@ -51,7 +52,9 @@ export function formatCompletion(stage: Stage, optional: TestOutcome | undefined
   const achievement = achievementFor(stage)
 
   let text = green(`Project ${stage.n} is done.`)
-  text += achievement === undefined ? " " : `\n${achievement}`
+  const ticket = formatOpenTicket(stage).map((line) => `${line}\n`)
+  const news = (achievement ?? "") + ticket.join("")
+  text += news === "" ? " " : `\n${news}`
   if (!nextStage) {
     text += formatCourseEnd()
   } else if (isOwnServerDue(nextStage)) {

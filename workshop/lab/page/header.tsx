@@ -97,6 +97,7 @@ const raftNames: Readonly<Record<string, string>> = {
   [programInScenes]: "Your program",
   mine: "Your Raft",
   reference: "Reference Raft",
+  theirs: "The other team's Raft",
   "mine-11": "Your Raft with project 11",
   "reference-11": "Reference Raft with project 11",
 }

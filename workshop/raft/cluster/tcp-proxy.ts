@@ -37,9 +37,8 @@ export class TcpProxy {
    * off again and again, and would tell its operator each time.
    */
   async listenIfReachable(): Promise<void> {
-    if (this.#ends.size > 0) return
-
-    const isReachable = (await isListening(this.#to)) && !this.#isPartitioned
+    const isTargetUp = this.#isPartitioned || this.#ends.size > 0 || (await isListening(this.#to))
+    const isReachable = isTargetUp && !this.#isPartitioned
     if (isReachable === this.#server.listening) return
 
     if (isReachable) this.#server.listen(this.port, "127.0.0.1")

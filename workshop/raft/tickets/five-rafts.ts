@@ -1,6 +1,6 @@
 /** Judges project 8's ticket: which of five Rafts a student's fuzzer can show to be broken. */
 import * as z from "zod"
-import type { Found, Project as Testing, Raft, Schedule, Violation } from "../../../projects/08-testing/contract.ts"
+import type { Project as Testing, Raft, Schedule, Violation } from "../../../projects/08-testing/contract.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { findChange } from "../loader/changed-rafts.ts"
 import { loadRaft, loadSecrets, loadTesting, raftFromBundle } from "../loader/loader.ts"
@@ -9,6 +9,9 @@ import { withinTime } from "./within-time.ts"
 
 export const schedulesPerRaft = 1_000
 const schedulesPerBatch = 50
+
+/** A student's fuzzer may never reach the situation in which their property is wrong, so ours tries it too. */
+const schedulesPerProperty = 300
 
 export type Fuzzer = Pick<Testing, "search" | "properties">
 
@@ -30,9 +33,15 @@ export interface Examined {
   readonly doesNotReplay?: boolean
 }
 
+/** A property that fails for the reference solution, and so proves nothing about the others. */
+export interface FalseAlarm {
+  readonly property: string
+  /** The counterexample, in words. */
+  readonly trace: string
+}
+
 export type Findings =
-  /** A property fails for the reference solution, so it proves nothing about the others. */
-  { readonly falseAlarm: Found } | { readonly examined: readonly Examined[]; readonly isWon: boolean }
+  { readonly falseAlarm: FalseAlarm } | { readonly examined: readonly Examined[]; readonly isWon: boolean }
 
 interface Investigation {
   readonly fuzzer: Fuzzer
@@ -52,7 +61,23 @@ export async function examineFiveRafts(investigation: Investigation): Promise<Fi
   const violationIn = (raft: Raft, schedule: Schedule): Violation | null =>
     withinTime("your properties", () => ours.replay(raft, schedule, fuzzer.properties).violation)
 
-  async function examine(suspect: Suspect, report: (share: number) => void): Promise<Examined | { falseAlarm: Found }> {
+  function falseAlarmOf({ property }: Violation, accusing: Schedule): FalseAlarm | undefined {
+    const properties = fuzzer.properties.filter(({ name }) => name === property)
+    const options = { raft: correct, servers, seed: 1, schedules: schedulesPerProperty, properties }
+
+    return withinTime("your properties", () => {
+      const isAlsoViolated = ours.replay(correct, accusing, properties).violation !== null
+      const schedule = isAlsoViolated ? accusing : ours.search(options).found?.schedule
+      return (
+        schedule && { property, trace: ours.explain(correct, ours.shrink(correct, schedule, properties), properties) }
+      )
+    })
+  }
+
+  async function examine(
+    suspect: Suspect,
+    report: (share: number) => void,
+  ): Promise<Examined | { falseAlarm: FalseAlarm }> {
     const raft = suspect.bug === undefined ? correct : raftFromBundle(await findChange(suspect.bug).bundle())
 
     const known = earlier[suspect.name]
@@ -61,11 +86,13 @@ export async function examineFiveRafts(investigation: Investigation): Promise<Fi
 
     const found = searchIn(raft, fuzzer, servers, report)
     if (!found) return { suspect }
-    if (raft === correct || violationIn(correct, found.schedule)) return { falseAlarm: found }
 
     const { schedule, seed } = found
     const violation = violationIn(raft, schedule)
     if (!violation) return { suspect, doesNotReplay: true }
+
+    const falseAlarm = falseAlarmOf(violation, schedule)
+    if (falseAlarm) return { falseAlarm }
 
     const ourSchedules = searchIn(raft, ours, servers, report)?.seed ?? null
     return { suspect, accusation: { schedule, violation, schedules: seed, ourSchedules } }

@@ -21,6 +21,8 @@ export interface TheirMistakes {
   readonly noLeader: Mistake
   /** Repeats the situation in which the operators had no leader, and says whether that still happens. */
   readonly hasStalemate: (raft: Raft) => boolean
+  /** What the operators know of that situation. */
+  readonly evidence: string
 }
 
 export interface Suspect extends Mystery {

@@ -30,7 +30,7 @@ export async function judgeTheirRaft(source: CodeSource & { readonly raftFile: s
 
   const lostWrite = whyUnsafe(await loadTesting(referenceSource), raft)
   const hasStalemate = withinTime("this Raft", () => theirMistakes.hasStalemate(raft))
-  if (hasStalemate) return { lostWrite, noLeader: "It still happens with the logs that the operators have saved." }
+  if (hasStalemate) return { lostWrite, noLeader: theirMistakes.evidence }
 
   return { lostWrite, noLeader: whyNotLive(await loadHunting(loaded), raft) }
 }
@@ -47,7 +47,7 @@ function whyUnsafe(testing: TestingWithInvariants, raft: Raft): string | undefin
     const search = () => testing.search({ raft, servers, seed: 1, schedules: schedulesPerSize })
     const { found, never } = withinTime("this Raft", search)
 
-    if (found) return `The fuzzer finds a violation, in a cluster of ${servers}.`
+    if (found) return `This Raft is still unsafe, in a cluster of ${servers}.`
     if (never.includes("entries are committed in two terms")) return "This Raft hardly commits anything."
   }
   return undefined

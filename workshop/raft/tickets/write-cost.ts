@@ -137,3 +137,11 @@ const allCounts = Object.keys(nothing).filter((name): name is keyof Counts => na
 export function costSame(a: Costs, b: Costs, counts: readonly (keyof Counts)[] = allCounts): boolean {
   return situations.every((situation) => counts.every((name) => a[situation][name] === b[situation][name]))
 }
+
+/** Whether a student's cluster wastes what the slow one does. For each cause, other figures may differ. */
+export function reproduces(yours: Costs, theirs: Costs): { readonly entries: boolean; readonly saves: boolean } {
+  // A leader that thinks an entry is missing may also resend it at once, so only the size of its messages is compared.
+  const entriesPerRequest = ({ secondHeartbeat: { entries, messages } }: Costs): number => entries / (messages / 2)
+  const repeatsEntries = entriesPerRequest(yours) === entriesPerRequest(theirs)
+  return { entries: repeatsEntries, saves: costSame(yours, theirs, ["leaderSaves", "followerSaves"]) }
+}

@@ -1,4 +1,5 @@
 /** Checks that each ticket that ends a project can be won, and that an untouched or a trivial answer does not win it. */
+import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always } from "../../../projects/08-testing/contract.ts"
 import type { Stage } from "../../course/stages.ts"
 import { theirRaft } from "../../course/their-raft.ts"
@@ -7,7 +8,7 @@ import { sourceWithRaft } from "../../raft/loader/find-code.ts"
 import { loadReplica, loadSecrets, loadTesting } from "../../raft/loader/loader.ts"
 import { examineFiveRafts, type Accusation, type Fuzzer } from "../../raft/tickets/five-rafts.ts"
 import { judgeTheirRaft } from "../../raft/tickets/their-raft.ts"
-import { costSame, countCosts, leastCosts } from "../../raft/tickets/write-cost.ts"
+import { costSame, countCosts, leastCosts, reproduces } from "../../raft/tickets/write-cost.ts"
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import type { Edit } from "../../test-runner/suite/mutants.ts"
 
@@ -55,6 +56,15 @@ async function checkFiveRafts(): Promise<Claims> {
   }
 
   const accusesAll: Always = { kind: "always", name: "nothing happens", of: "step", broken: () => "something has" }
+  const forgetsOldLeaders: Always = {
+    ...accusesAll,
+    broken: ({ nodes }) => {
+      const leaders = nodes.filter(({ role }) => role === "leader")
+      const isOvercounted = ({ id, log }: RaftNode) =>
+        leaders.some(({ matchIndex }) => (matchIndex[id] ?? 0) > log.entries.length)
+      return nodes.some(isOvercounted) ? "a follower has less than a leader counts" : null
+    },
+  }
   const figure3 = ours.properties.slice(0, 5)
 
   const withThree = await caughtBy(ours, 3)
@@ -65,6 +75,9 @@ async function checkFiveRafts(): Promise<Claims> {
     "our fuzzer wins": withFive.isWon,
     "three servers are not enough": !withThree.isWon,
     "the paper's five properties are not enough": !withFigure3.isWon,
+    "a property that is too strict does not win": !(
+      await caughtBy({ ...ours, properties: [...figure3, forgetsOldLeaders] }, 5, withFigure3.earlier)
+    ).isWon,
     "accusing every Raft does not win": !(await caughtBy({ ...ours, properties: [accusesAll] }, 5)).isWon,
   }
 }
@@ -92,12 +105,9 @@ async function checkWriteCost(): Promise<Claims> {
   return {
     "the reference solution has no gap": costSame(countCosts(reference), leastCosts),
     "a leader that waits for its heartbeat has one": slowLeader.write.heartbeats === 1,
-    "two edits explain the slow cluster": costSame(explained, theirs),
-    "no edit does not explain its entries": !costSame(leastCosts, theirs, ["entries"]),
-    "saving after every step does not explain its saves": !costSame(savesAlways, theirs, [
-      "leaderSaves",
-      "followerSaves",
-    ]),
+    "two edits explain the slow cluster": Object.values(reproduces(explained, theirs)).every(Boolean),
+    "no edit does not explain its entries": !reproduces(leastCosts, theirs).entries,
+    "saving after every step does not explain its saves": !reproduces(savesAlways, theirs).saves,
   }
 }
 

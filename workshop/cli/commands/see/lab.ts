@@ -19,9 +19,10 @@ import { serveCrossing } from "../../../lab/lab-server.ts"
 import { isTestId, recordTest } from "../../../lab/record-test.ts"
 import { courseScenes, findScene, isKnownRaft, raftInScenes } from "../../../raft/scenes/saved-scenes.ts"
 import { serveCluster, type ServerProgram } from "../../../lab/live-cluster/live-cluster.ts"
-import { loadForPage, bundleReference } from "../../../raft/loader/find-code.ts"
+import { findCode, loadForPage, bundleReference } from "../../../raft/loader/find-code.ts"
 import { servePage, type PageCommandOptions } from "../../../web/serve-page.ts"
 import { serveCourse, type ServeOptions } from "../../../book/server.tsx"
+import { theirRaft } from "../../../course/their-raft.ts"
 import { refuseOtherSubject } from "../../../raft/under-test/choose.ts"
 import { print } from "../../../lib/text/output.ts"
 import { findSubject } from "../../../test-runner/compile/code-source.ts"
@@ -76,7 +77,9 @@ async function serve(after: After, name: string | undefined, options: LabOptions
   }
 
   // Reports a wrong folder before the page opens.
-  if (subject !== undefined && !isKnownRaft(subject)) {
+  if (subject === theirRaft.subject && name !== "traffic-light") {
+    findCode(subject, parseStage("7"), undefined)
+  } else if (subject !== undefined && !isKnownRaft(subject)) {
     findSubject(subject, parseStage(name === "traffic-light" ? "2" : "7"))
   }
 

@@ -1,10 +1,9 @@
 /** `workshop hunt 8`, which turns the student's fuzzer on five Rafts, and keeps the counterexamples that it finds. */
 import * as z from "zod"
-import type { Found } from "../../../../../projects/08-testing/contract.ts"
 import { testingStage } from "../../../../course/stages.ts"
 import { fiveRaftsTicket } from "../../../../course/tickets.ts"
 import { print, progressLine } from "../../../../lib/text/output.ts"
-import { bold, count, cyan, dim, icon, red, wrap } from "../../../../lib/text/style.ts"
+import { bold, count, dim, icon, red, wrap, wrapForTerminal } from "../../../../lib/text/style.ts"
 import { readCache, writeCache } from "../../../../lib/value-cache.ts"
 import { fallbacksFor, loadTesting } from "../../../../raft/loader/loader.ts"
 import {
@@ -12,6 +11,7 @@ import {
   examineFiveRafts,
   schedulesPerRaft,
   type Examined,
+  type FalseAlarm,
   type Fuzzer,
 } from "../../../../raft/tickets/five-rafts.ts"
 import { chooseTools } from "../../../../raft/under-test/choose.ts"
@@ -69,15 +69,13 @@ async function loadOwnFuzzer(): Promise<Fuzzer> {
   return testing
 }
 
-function printFalseAlarm({ violation, schedule, seed }: Found): false {
-  const accusation = `"${violation.property}" also accuses the reference solution, which is correct`
+function printFalseAlarm({ property, trace }: FalseAlarm): false {
+  const accusation = `"${property}" also accuses the reference solution, which is correct, in the schedule above`
+  print(wrapForTerminal(trace))
   print(
     `${icon.fail} ` +
-      wrap(`${red("A false alarm:")} ${accusation}. Until you have corrected that, it proves nothing.`, 2),
+      wrap(`${red("A false alarm:")} ${accusation}. Until you have corrected it, it proves nothing.`, 2),
   )
-
-  const command = `npx workshop search --tools mine --subject reference --servers ${schedule.servers} --seed ${seed}`
-  print(`${dim("To see why:")} ${cyan(command)}`)
   return false
 }
 
@@ -91,7 +89,12 @@ function formatTable(examined: readonly Examined[]): string {
     }
 
     const { schedule, schedules, ourSchedules, violation } = accusation
-    return formatRow(name, [schedule.servers, schedules, ourSchedules ?? "none"], `${icon.pass} ${violation.property}`)
+    const row = formatRow(
+      name,
+      [schedule.servers, schedules, ourSchedules ?? "none"],
+      `${icon.pass} ${violation.property}`,
+    )
+    return `${row}\n${dim(`  ${wrap(violation.what, 2)}`)}`
   })
   return [dim(formatRow("Raft", ["servers", "yours", "ours"], "what your fuzzer found")), ...rows].join("\n")
 }

@@ -13,6 +13,7 @@ import {
   costSame,
   countCosts,
   leastCosts,
+  reproduces,
   type Costs,
   type Counts,
   type Situation,
@@ -26,9 +27,6 @@ import { printHeading, printOpen, printWin, type TicketOptions } from "./report.
 /** The parts of the ticket, as they are saved among the wins. */
 const gapClosed = `${writeCostTicket.id}-gap`
 const wasteExplained = { entries: `${writeCostTicket.id}-entries`, saves: `${writeCostTicket.id}-saves` }
-
-/** The figures in which each cause of waste shows. */
-const countsOf = { entries: ["entries"], saves: ["leaderSaves", "followerSaves"] } as const
 
 export async function huntWriteCost(options: TicketOptions): Promise<boolean> {
   const yours = countCosts(await loadOwnReplica())
@@ -50,21 +48,18 @@ export async function huntWriteCost(options: TicketOptions): Promise<boolean> {
   const reference = await loadReplica(referenceSource)
   const theirs = countCosts({ ...reference, handle: slowCluster.slowed(reference.handle) })
 
-  // A cause is explained if it changes the same figures in the same way, and leaves the time to the reply alone.
   const causes = ["entries", "saves"] as const
-  for (const cause of causes) {
-    if (costSame(yours, theirs, [...countsOf[cause], "heartbeats", "roundTrips", "messages"]))
-      saveWin(wasteExplained[cause])
-  }
+  const reproduced = reproduces(yours, theirs)
+  for (const cause of causes.filter((each) => reproduced[each])) saveWin(wasteExplained[cause])
 
   const unexplained = causes.filter((cause) => !wonLevels().includes(wasteExplained[cause]))
   print(formatTable({ least: leastCosts, yours, theirs }, unexplained.length > 0 ? theirs : leastCosts))
-  print(`\n${icon.pass} Your own cluster has reached the least.`)
+  print(`\n${icon.pass} You have closed your own gap, or had none.`)
   for (const cause of causes) {
     print(
       unexplained.includes(cause)
-        ? `${icon.todo} Explain their ${cause}.`
-        : `${icon.pass} You have explained their ${cause}.`,
+        ? `${icon.todo} Reproduce their extra ${cause} in your own code.`
+        : `${icon.pass} You have reproduced their extra ${cause}.`,
     )
   }
 
@@ -160,7 +155,8 @@ function formatTable(columns: { readonly yours: Costs } & Readonly<Record<string
         `  ${labels[name]}`,
         Object.values(columns).map((costs) => costs[situation][name]),
       )
-      return columns.yours[situation][name] === goal[situation][name] ? row : yellow(`${row}  ←`)
+      const excess = columns.yours[situation][name] - goal[situation][name]
+      return excess === 0 ? row : yellow(`${row}  yours should be ${excess > 0 ? "lower" : "higher"}`)
     }),
   ])
   return [dim(formatRow("Three servers", Object.keys(columns))), ...rows].join("\n")

@@ -14,6 +14,7 @@ test("project 7's ticket hands out a Raft that the tools can run, and keeps its 
 
   expect(await clone.expectFailure("hunt 7 --hint", "Hint 1 of 3")).not.toMatch(/github|raft\.ts:\d/)
   await clone.expectFailure("search --subject theirs", "npx workshop lab")
+  await new Terminal(clone.start("lab", "--subject", "theirs", "--no-open")).waitFor(/http:/)
 
   const original = clone.read(theirRaft.copy)
   clone.write(theirRaft.copy, `${original}\nexport { commitment } from "#06-consensus"`)
@@ -32,9 +33,7 @@ test("project 8's ticket needs the student's own fuzzer, and explains a false al
   const property = '{ kind: "always", name: "nobody leads", of: "step", broken: ({ after }) => after.leader },'
   clone.edit("projects/08-testing/properties.ts", "  laterLeadersCommit,", `$& ${property}`)
 
-  const output = await clone.expectFailure("hunt 8", /false alarm.*nobody leads/)
-  const [, command = ""] = /npx workshop (search .*)/.exec(output) ?? []
-  await clone.expectFailure(command, "nobody leads")
+  await clone.expectFailure("hunt 8", /1\. n\d times out.*false alarm: "nobody leads"/)
 })
 
 test("project 10's ticket shows a slow leader, which passes project 5, and then the other team's counts", async () => {
@@ -54,7 +53,7 @@ test("project 10's ticket shows a slow leader, which passes project 5, and then 
   await clone.expectFailure("hunt 10", "theirs")
 
   clone.edit(replica, "before.log !== after.log", "$& || before.commitIndex !== after.commitIndex")
-  await clone.expectFailure("hunt 10", /Explain their entries.*explained their saves/)
+  await clone.expectFailure("hunt 10", /Reproduce their extra entries.*reproduced their extra saves/)
 
   clone.edit(replication, /matchIndex \+ 1/, "matchIndex")
   await clone.expectFailure("hunt 10", "out of your code")
