@@ -163,12 +163,13 @@ const forStudents: Sidebar = {
         page("Raft on one page", "docs/reference/raft-on-one-page.md"),
         page("A map from the paper", "docs/reference/paper.md"),
         page("What a pass means", "docs/reference/what-a-pass-means.md"),
+        page("Measurements", "docs/reference/measurements.md"),
         page("Running a cluster", "docs/reference/operating.md"),
         page("The projects' files", "projects/README.md"),
         aside("The reference solutions", "solutions/README.md"),
         page("How Python and Go are called", "docs/reference/language-protocol.md"),
         page("What we do not do", "docs/reference/non-goals.md"),
-        page("Changelog", "CHANGELOG.md", aside("Upgrading", "docs/upgrading.md")),
+        page("Changelog", "CHANGELOG.md"),
       ],
     },
   ],
@@ -223,7 +224,7 @@ const forInstructors: Sidebar = {
 
 const forContributors: Sidebar = {
   title: "For contributors",
-  prefixes: ["CONTRIBUTING", "SECURITY", "docs/contributing/", "docs/adr/"],
+  prefixes: ["CONTRIBUTING", "SECURITY", "docs/contributing/"],
   sections: [
     {
       title: "Contribute",
@@ -232,10 +233,8 @@ const forContributors: Sidebar = {
         page("How a project is built", "docs/contributing/projects.md"),
         page("Writing tests", "docs/contributing/writing-tests.md"),
         page("The tools and the documents", "docs/contributing/tools.md"),
-        page("One test run, step by step", "docs/contributing/one-test-run.md"),
         page("Testing the repository", "docs/contributing/testing.md"),
-        page("Words of our own", "docs/contributing/words.md"),
-        page("Decision records", "docs/adr/README.md"),
+        page("The design", "docs/contributing/design.md"),
         page("Security", "SECURITY.md"),
       ],
     },

@@ -26,7 +26,7 @@ test.for([
   ["solutions/reviews/04-the-log.md", "/projects/04-the-log/", "/projects/05-log-replication/"],
   ["docs/learn/after.md", "/projects/11-the-rest-of-raft/8-together.md", "/docs/learn/your-own-system.md"],
   ["docs/learn/your-own-system.md", "/docs/learn/after.md", undefined],
-  ["docs/adr/0016-use-the-fields-terms.md", undefined, undefined],
+  ["docs/README.md", undefined, undefined],
 ])("the neighbours of %s are %s and %s", ([path = "", ...links]) => {
   expect(linksOf(path)).toEqual(links)
 })

@@ -323,12 +323,12 @@ browserTest("the front page has its game, and a search that takes questions and 
     return (await Promise.all(links.map((link) => link.getAttribute("href")))).join(" ")
   }
 
-  expect(await firstResults("lab")).not.toMatch(/CHANGELOG|adr|contributing/i)
+  expect(await firstResults("lab")).not.toMatch(/CHANGELOG|contributing/i)
   expect(await firstResults("house rules")).toContain("CONTRIBUTING")
 
   const forFigure = await firstResults("figure 8")
   expect(forFigure).toContain("projects/06-consensus")
-  expect(forFigure).not.toMatch(/CHANGELOG|adr|contributing/i)
+  expect(forFigure).not.toMatch(/CHANGELOG|contributing/i)
 
   expect(await firstResults("why can't a leader commit entries from previous terms", 2)).toContain("projects/06")
   await page.locator("a.result .excerpt", { hasText: "current term" }).first().waitFor()

@@ -88,7 +88,7 @@ test("the students' site has none of the instructor's files, and no page for ins
   expect(findPrivate(files)).toEqual([])
 
   const paths = [...files.keys()]
-  const forInstructors = /^(slides|docs\/(teach|adr|contributing|source\/(solutions|tests)))\//
+  const forInstructors = /^(slides|docs\/(teach|contributing|source\/(solutions|tests)))\//
   expect(paths).toContain("docs/learn/introduction.html")
   expect(paths.filter((path) => forInstructors.test(path))).toEqual([])
 })
