@@ -1,7 +1,7 @@
 /**
- * The tests that decide whether a student's code keeps the rules on which safety rests: see ADR 14. The
- * tests' code is in group `i` of each suite. These tests earn no points, but a project must pass all of them to get
- * more than a capped score.
+ * The tests that decide whether a student's code keeps the rules on which safety rests: see
+ * docs/contributing/design.md#the-cap. The tests' code is in group `i` of each suite. These tests earn no points, but a
+ * project must pass all of them to get more than a capped score.
  */
 
 const lostWrite = "a write that a client was told is saved"

@@ -1,7 +1,8 @@
 /**
  * Defines the safety tests of projects 4 to 7. A safety test fails only for a safety violation: a result that can lose
  * or corrupt data. Other tests demand the right result, so they also fail if a server merely does too little, throws,
- * returns the wrong shape or changes an argument. Here, none of those counts in itself: see ADR 14.
+ * returns the wrong shape or changes an argument. Here, none of those counts in itself: see
+ * docs/contributing/design.md#the-cap.
  *
  * The tests of a project share their runs (sequences of steps), and each test checks its invariant after every step.
  * Most runs are random. The others follow a script, with large logs, commands, clusters or numbers: see `scales.ts`.

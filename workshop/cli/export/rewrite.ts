@@ -1,6 +1,7 @@
 /**
  * Writes one file for an export. One of ours keeps only what is needed. One of the student's stays as it is, unless the
- * loader replaces some of its exports (ADR 9). One that another file imports from it becomes a re-export:
+ * loader replaces some of its exports (docs/contributing/design.md#fallbacks). One that another file imports from it
+ * becomes a re-export:
  *
  *     export { handleAll } from "./replica.reference.ts"
  */

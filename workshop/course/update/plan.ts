@@ -1,6 +1,7 @@
 /**
  * Decides which files an update replaces. A file that is identical to one of the course's own versions has not been
- * changed by the person who has it, so nothing is lost by replacing it. Every other file stays: see ADR 1.
+ * changed by the person who has it, so nothing is lost by replacing it. Every other file stays: see
+ * docs/contributing/design.md#skeletons.
  */
 import { existsSync, lstatSync, statSync } from "node:fs"
 import { join, parse, posix } from "node:path"

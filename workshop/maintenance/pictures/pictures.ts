@@ -1,6 +1,7 @@
 /**
- * Draws `docs/assets/pictures/` from the course's scenes, and gives the hand-drawn files in `docs/assets/diagrams/` the
- * same style sheet. `tests/maintenance/pictures.test.ts` compares or rewrites the files. See ADR 8.
+ * Draws `docs/assets/pictures/` from the course's scenes, and gives the other files in `docs/assets/diagrams/` the
+ * same style sheet. `tests/maintenance/pictures.test.ts` compares or rewrites the files. See
+ * docs/contributing/design.md#the-lab.
  */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"

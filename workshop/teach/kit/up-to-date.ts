@@ -1,6 +1,7 @@
 /**
  * Checks that a kit made now would have the instructor's latest corrections. A kit takes `projects/` from the recorded
- * skeletons (`skeletons.txt`), and not from the folder, since the instructor's own solutions may be there: see ADR 1.
+ * skeletons (`skeletons.txt`), and not from the folder, since the instructor's own solutions may be there: see
+ * docs/contributing/design.md#skeletons.
  */
 import { hashFiles, readFiles } from "../../lib/files.ts"
 import { readSkeletons, countStubs } from "../../course/skeletons.ts"

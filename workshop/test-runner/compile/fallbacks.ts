@@ -1,6 +1,6 @@
 /**
- * Decides which of a student's exports fall back to the reference solution. ADR 9 has the rule and its
- * reasons.
+ * Decides which of a student's exports fall back to the reference solution. docs/contributing/design.md#fallbacks has
+ * the rule and its reasons.
  */
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { solutionFile } from "../../course/sealed/solutions.ts"

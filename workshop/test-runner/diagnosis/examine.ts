@@ -1,6 +1,6 @@
 /**
  * Gathers evidence about the failure that a student will be shown, by running that test again in two ways. The suite
- * has its verdicts by then, and nothing here changes them. ADR 18 has the reasons.
+ * has its verdicts by then, and nothing here changes them. docs/contributing/design.md#diagnosis has the reasons.
  *
  * - It runs alone, on a fresh copy of the project that has probes. That shows which of the student's functions run, and
  *   whether the test fails only after others.

@@ -1,7 +1,7 @@
 /**
  * Makes sure that a tool's verdict is about the student's own code. A part that they have not begun may fall back to
  * the reference solution. But a tool that would leave out work which they have begun, or run none of their work at
- * all, must not say that it has found nothing wrong. ADR 9 has the reasons.
+ * all, must not say that it has found nothing wrong. docs/contributing/design.md#fallbacks has the reasons.
  */
 import { relative } from "#host/files"
 import { isExerciseFile } from "../../course/exercises.ts"

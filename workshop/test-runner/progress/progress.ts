@@ -111,7 +111,10 @@ function lastEditAt(): number {
   return latest ? editedAt(latest) : 0
 }
 
-/** Makes a project the current one until the next edit. It does not count as started for that: see ADR 9. */
+/**
+ * Makes a project the current one until the next edit. It does not count as started for that: see
+ * docs/contributing/design.md#fallbacks.
+ */
 export function chooseStage({ n }: Stage): void {
   saveChoice({ project: n, lastEditAt: lastEditAt() })
 }

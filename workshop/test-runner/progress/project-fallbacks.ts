@@ -1,7 +1,7 @@
 /**
  * Decides which of the student's other work falls back to the reference solution while a project is tested: the
  * optional parts of earlier projects. Such work falls back until it passes its own tests. Otherwise, beginning it could
- * make a finished project fail. See ADR 9.
+ * make a finished project fail. See docs/contributing/design.md#fallbacks.
  */
 import { isInAnotherLanguage } from "../../course/project-files.ts"
 import { hasReference } from "../../course/sealed/kit-info.ts"

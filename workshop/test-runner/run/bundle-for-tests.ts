@@ -7,7 +7,7 @@
  *   optional work cannot make them fail.
  * - An exercise's tests run a bundle of its file, which no other test loads.
  *
- * ADR 9 has the reasons.
+ * docs/contributing/design.md#fallbacks has the reasons.
  */
 import { join } from "#host/files"
 import { isOptional } from "../../course/required.ts"

@@ -1,6 +1,6 @@
 /**
  * Collects the results of one run. For a student, it also skips the slow tests of later lesson steps when a test fails,
- * since the student has to fix that test first. ADR 17 has the reasons for the design.
+ * since the student has to fix that test first. docs/contributing/design.md#skipped-tests has the reasons.
  */
 import { earlierTestsAmong } from "../../course/page-order.ts"
 import { specOf } from "../../course/spec.ts"

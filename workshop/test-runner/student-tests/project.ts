@@ -30,7 +30,10 @@ export function emptyRunReporter(logger: Pick<Console, "warn">) {
   }
 }
 
-/** Gives Vitest each test file as a bundle, since only our bundler lets unwritten functions fall back (ADR 9). */
+/**
+ * Gives Vitest each test file as a bundle, since only our bundler lets unwritten functions fall back
+ * (docs/contributing/design.md#fallbacks).
+ */
 function bundlingPlugin(): Plugin {
   let running: Vitest | undefined
 

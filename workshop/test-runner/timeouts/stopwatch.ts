@@ -1,6 +1,7 @@
 /**
  * Measures time in a way that other processes cannot affect. At any moment, a process is computing, sleeping, or held
- * back because the machine is busy. Only computing and sleeping count against its time limits: see ADR 3.
+ * back because the machine is busy. Only computing and sleeping count against its time limits: see
+ * docs/contributing/design.md#time-limits.
  */
 import { processesFrom, samplingInterval, type ProcessInfo } from "./processes.ts"
 

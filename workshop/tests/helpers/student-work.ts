@@ -1,6 +1,6 @@
 /**
  * Code for the tools' tests to work on. No test may quote a reference solution, because whoever tidies the solution
- * would then have to fix the test. A test therefore plants a bug by its name, or edits one student's work on the whole
+ * would then have to fix the test. A test therefore plants a bug by its name, or edits model-written work on the whole
  * course, which was written from the pages alone and does not change with the solutions.
  */
 import { readFileSync } from "node:fs"

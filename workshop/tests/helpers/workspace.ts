@@ -38,7 +38,7 @@ export class Workspace {
     this.write(file, withStubFilled(this.read(file), name, expression))
   }
 
-  /** Copies one student's work on a project into `projects/`. Use it where a test edits the code or quotes it. */
+  /** Copies model-written work on a project into `projects/`. Use it where a test edits the code or quotes it. */
   copyStudentWork(name: string): void {
     writeFiles(this.path, writtenByStudent(name))
   }

@@ -1,5 +1,5 @@
 /**
- * Takes one student's work through the whole course, with each project running on that student's own earlier ones.
+ * Takes one set of model-written solutions through the whole course, with each project running on the earlier ones.
  * The work was written from the pages alone, so a failure here means that a test needs something that the pages do not
  * teach, or that work which students have already done no longer runs.
  */

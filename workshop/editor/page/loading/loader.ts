@@ -1,6 +1,6 @@
 /**
  * Loads all parts of the editor, the most urgent first, and keeps them in memory. After that, nothing depends on the
- * network or on the browser's cache. ADR 22 says why this is not a service worker.
+ * network or on the browser's cache. docs/contributing/design.md#the-editor says why this is not a service worker.
  */
 import { describeProblem } from "../../download-problems.ts"
 import type { WorkerFile } from "../../build/editor-files.ts"

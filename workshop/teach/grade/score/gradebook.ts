@@ -1,7 +1,7 @@
 /**
  * Computes the whole class's scores from the facts, the roster and the settings. It reads no clock and remembers
  * nothing, so the same course folder gives the same gradebook on every machine, however it came about. This is the idea
- * of the replicated state machine, applied to grades: see ADR 19.
+ * of the replicated state machine, applied to grades: see docs/contributing/design.md#the-gradebook.
  */
 import { stages } from "../../../course/stages.ts"
 import type { Roster, Student } from "../../people/roster.ts"

@@ -1,4 +1,7 @@
-/** Creates and opens a course folder, which holds everything about one course's scores: see ADR 19. */
+/**
+ * Creates and opens a course folder, which holds everything about one course's scores: see
+ * docs/contributing/design.md#the-gradebook.
+ */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { writeAtomically } from "#host/files"

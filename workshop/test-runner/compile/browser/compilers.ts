@@ -1,4 +1,7 @@
-/** Runs esbuild as WebAssembly, on the files in a web worker's memory. ADR 22 says why it is the same bundler. */
+/**
+ * Runs esbuild as WebAssembly, on the files in a web worker's memory. docs/contributing/design.md#the-editor says why
+ * it is the same bundler.
+ */
 import type * as esbuild from "esbuild"
 import { build, initialize, transform as transformText } from "esbuild-wasm"
 import type { Stage } from "../../../course/stages.ts"
