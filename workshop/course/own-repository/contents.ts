@@ -11,7 +11,7 @@ import { languages } from "../project-files.ts"
 import { readSkeletons } from "../skeletons.ts"
 import { stages } from "../stages.ts"
 import { studentDocuments } from "../student-documents.ts"
-import { withLinksToPackage } from "./links.ts"
+import { withLinksToPackage } from "../package-links.ts"
 
 export type Texts = ReadonlyMap<string, string>
 

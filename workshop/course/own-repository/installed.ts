@@ -7,7 +7,7 @@ import { exists, join, readText } from "#host/files"
 import { withCleanUp } from "../../lib/clean-up.ts"
 import { withElapsedTime } from "../../lib/text/output.ts"
 import { UsageError } from "../../lib/usage-error.ts"
-import { installedCourse } from "./links.ts"
+import { installedCourse } from "../package-links.ts"
 
 const lockedPackage = z.object({ resolved: z.string(), integrity: z.string().default("") })
 const lockfileSchema = z.object({ packages: z.object({ [installedCourse]: lockedPackage.optional() }) })

@@ -73,9 +73,9 @@ export class Workspace {
 
     for (const entry of readdirSync(join(this.path, folder), { withFileTypes: true })) {
       const path = `${folder}/${entry.name}`
+      const isOriginal = entry.isFile() && (skeletons.has(path) || path === projectsPage)
       if (entry.isDirectory() && skeletonFolders.has(path)) this.#removeAdditions(path)
-      else if (!entry.isFile() || !(skeletons.has(path) || path === projectsPage))
-        rmSync(join(this.path, path), { recursive: true })
+      else if (!isOriginal) rmSync(join(this.path, path), { recursive: true })
     }
   }
 }

@@ -13,7 +13,7 @@ import {
   type Dependency,
 } from "../../../course/own-repository/dependency.ts"
 import { npm } from "../../../course/own-repository/installed.ts"
-import { installedCourse } from "../../../course/own-repository/links.ts"
+import { installedCourse } from "../../../course/package-links.ts"
 import {
   filesFitPackage,
   refreshAll,

@@ -1,7 +1,7 @@
 /** Adapts the course's pages and examples to a student's own repository, in which most of the course is a package. */
-import { isRelative, replaceLinks } from "../../lib/text/markdown-links.ts"
-import { coursePackage } from "../../lib/work-folder.js"
-import { studentDocuments } from "../student-documents.ts"
+import { isRelative, replaceLinks } from "../lib/text/markdown-links.ts"
+import { coursePackage } from "../lib/work-folder.js"
+import { studentDocuments } from "./student-documents.ts"
 
 /** Where the course is, seen from the top of such a repository. */
 export const installedCourse = `node_modules/${coursePackage}`
