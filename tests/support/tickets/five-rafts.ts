@@ -1,5 +1,5 @@
 /** Project 8's ticket: five Rafts, of which four are the reference solution with a planted bug. */
-import type { Suspect } from "../../../workshop/raft/tickets/secrets.ts"
+import type { Suspect } from "../../../workshop/raft/loader/secrets.ts"
 
 export const fiveRafts: readonly Suspect[] = [
   {

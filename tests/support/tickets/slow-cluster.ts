@@ -1,6 +1,6 @@
 /** Project 10's ticket: a cluster that is correct, but does more work than it has to. */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
-import type { SlowCluster } from "../../../workshop/raft/tickets/secrets.ts"
+import type { SlowCluster } from "../../../workshop/raft/loader/secrets.ts"
 
 /** As if a leader set `nextIndex` to `matchIndex` when a follower confirms entries, and not to the index after it. */
 function withNextOnMatch(node: RaftNode): RaftNode {

@@ -1,7 +1,7 @@
 /** Project 7's ticket: the two mistakes in `solutions/their-raft/raft.ts`. */
 import type { Message, RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Raft } from "../../../projects/08-testing/contract.ts"
-import type { TheirMistakes } from "../../../workshop/raft/tickets/secrets.ts"
+import type { TheirMistakes } from "../../../workshop/raft/loader/secrets.ts"
 
 const elections = 6
 const maxMessages = 1_000

@@ -19,7 +19,7 @@ import {
   type Stage,
 } from "../../course/stages.ts"
 import type { ResultShapes, RuleChecker } from "../invariants/rule-checker.ts"
-import type { Secrets } from "../tickets/secrets.ts"
+import type { Secrets } from "./secrets.ts"
 import type { Ticket, TicketName } from "./ticket.ts"
 import type { ReferenceTesting } from "../invariants/with-invariants.ts"
 

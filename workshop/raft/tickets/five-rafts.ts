@@ -4,7 +4,7 @@ import type { Project as Testing, Raft, Schedule, Violation } from "../../../pro
 import { referenceSource } from "../../test-runner/compile/code-source.ts"
 import { findChange } from "../loader/changed-rafts.ts"
 import { loadRaft, loadSecrets, loadTesting, raftFromBundle } from "../loader/loader.ts"
-import type { Suspect } from "./secrets.ts"
+import type { Suspect } from "../loader/secrets.ts"
 import { withinTime } from "./within-time.ts"
 
 export const schedulesPerRaft = 1_000

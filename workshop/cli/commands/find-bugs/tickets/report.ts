@@ -2,7 +2,7 @@
 import type { FinalTicket } from "../../../../course/tickets.ts"
 import { print } from "../../../../lib/text/output.ts"
 import { bold, cyan, dim, green, icon, red, wrap } from "../../../../lib/text/style.ts"
-import type { Mystery } from "../../../../raft/tickets/secrets.ts"
+import type { Mystery } from "../../../../raft/loader/secrets.ts"
 import { recordHintShown, saveWin } from "../../../../test-runner/progress/saved-results.ts"
 
 export interface TicketOptions {

@@ -8,7 +8,7 @@ import { print } from "../../../../lib/text/output.ts"
 import { bold, dim, icon, yellow } from "../../../../lib/text/style.ts"
 import { findCode } from "../../../../raft/loader/find-code.ts"
 import { fallbacksFor, loadReplica, loadSecrets } from "../../../../raft/loader/loader.ts"
-import type { SlowCluster } from "../../../../raft/tickets/secrets.ts"
+import type { SlowCluster } from "../../../../raft/loader/secrets.ts"
 import {
   costSame,
   countCosts,
