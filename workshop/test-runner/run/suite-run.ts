@@ -60,7 +60,7 @@ const timeoutKinds: ReadonlySet<FailureKind | undefined> = new Set(["wait-timeou
 
 const notRun: Failure = {
   kind: "cpu-timeout",
-  summary: "not run, since other tests have timed out",
+  summary: "not run, since other tests have timed out or crashed",
   isCutShort: true,
 }
 
@@ -70,7 +70,7 @@ interface FailureStats {
   readonly confirmedTimeouts: Set<FailureKind>
   /** Whether a test has failed for another reason than a timeout. */
   hasOtherFailure: boolean
-  /** The time that went into tests with an infinite loop, and into those that waited in vain. */
+  /** The time that went into tests with an infinite loop or a leak, and into those that waited in vain. */
   loopingMs: number
   waitingMs: number
 }
@@ -214,7 +214,7 @@ export class SuiteRun {
 
   #countWaste(test: TestInfo, milliseconds: number): void {
     const { kind } = this.#results.get(test.id)?.failure ?? {}
-    if (kind === "cpu-timeout") this.#failureStatsFor(test).loopingMs += milliseconds
+    if (kind === "cpu-timeout" || kind === "crashed") this.#failureStatsFor(test).loopingMs += milliseconds
     if (kind === "wait-timeout") this.#failureStatsFor(test).waitingMs += milliseconds
   }
 

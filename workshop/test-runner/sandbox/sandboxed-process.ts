@@ -4,6 +4,7 @@ import { constants } from "node:os"
 import { hasCode } from "../../lib/files.ts"
 import { messageOf } from "../../lib/text/style.ts"
 import { launch } from "./launch.ts"
+import { heapLimitFlag } from "./memory-limit.ts"
 import { SandboxFiles } from "./sandbox-files.ts"
 import { withoutEval, type Sandbox } from "./sandbox.ts"
 
@@ -102,7 +103,7 @@ function restrictingFlags({ memory }: Sandbox, { folder, readable }: SandboxFile
     `--allow-fs-write=${folder}`,
     ...(supported.has("--allow-net") ? ["--allow-net"] : []), // older versions of Node do not restrict the network
     withoutEval,
-    `--max-old-space-size=${Math.floor(memory / 2)}`,
+    heapLimitFlag(memory),
     "--no-warnings",
   ]
 }

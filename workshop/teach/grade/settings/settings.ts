@@ -4,6 +4,7 @@ import * as z from "zod"
 import { parseStages, stages, type Stage } from "../../../course/stages.ts"
 import { formatList } from "../../../lib/text/style.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
+import { defaultMemoryMiB } from "../../../test-runner/sandbox/memory-limit.ts"
 import { isTimeZone, parseTime } from "./times.ts"
 
 // The file is parsed with YAML's failsafe schema, in which every value is text. Otherwise, the id 0042 would become the
@@ -144,7 +145,7 @@ function schemaFor(zone: string) {
     showPrivate: yesOrNo.default(false),
     limits: optionalFields({
       seconds: number(1, 86_400, { isWhole: true }).default(300),
-      memoryMiB: number(256, 1_000_000, { isWhole: true }).default(2_048),
+      memoryMiB: number(256, 1_000_000, { isWhole: true }).default(defaultMemoryMiB),
     }),
     requireBubblewrap: yesOrNo.default(true),
     platform: optionalFields({

@@ -6,6 +6,7 @@ import { memoize } from "../../../lib/memoize.ts"
 import { bundleEarlier, bundleProject } from "../../bundle/bundle.ts"
 import { bundleSuite } from "../../bundle/bundle-suite.ts"
 import type { CodeSource } from "../../compile/code-source.ts"
+import { defaultMemoryMiB } from "../../sandbox/memory-limit.ts"
 import { withoutEval } from "../../sandbox/sandbox.ts"
 import type { RunnerOptions, SuiteHost } from "../suite-host.ts"
 import { SuiteProcess } from "./suite-process.ts"
@@ -26,9 +27,9 @@ export function createSuiteHost(folder: string, { more, env, reuse, isLikeGrader
 
   return {
     async start(stage, sandbox) {
-      const flags = isLikeGrader === true ? [withoutEval] : []
+      const restrictions = isLikeGrader === true ? { flags: [withoutEval], memoryMiB: defaultMemoryMiB } : {}
       // `go run` does not remove its temporary files when it is killed, so they go in a folder that we remove.
-      return new SuiteProcess(await programOf(stage), { GOTMPDIR: folder, ...env }, sandbox, flags)
+      return new SuiteProcess(await programOf(stage), { GOTMPDIR: folder, ...env }, sandbox, restrictions)
     },
 
     async bundle(stage, source, outputFolder, options) {
