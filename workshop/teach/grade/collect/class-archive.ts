@@ -2,18 +2,18 @@
  * Unpacks an archive with a whole class's work. Students choose the names of their files, so some of those cannot be
  * written. That must cost their classmates nothing, and must not go unnoticed either.
  */
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync } from "node:fs"
 import { join, sep } from "node:path"
 import { writeFile } from "#host/files"
 import { hasCode, hashOf } from "../../../lib/files.ts"
 import { clip } from "../../../lib/text/style.ts"
+import { onDisk } from "./file-contents.ts"
+import { maxBytes, tooLarge } from "./read-limits.ts"
 import {
   badPathCodes,
-  maxBytes,
   maxNameBytes,
   maxShownPath,
   openArchive,
-  tooLarge,
   whyPathIsUnusable,
   type SubmittedFile,
 } from "./unpack.ts"
@@ -34,7 +34,7 @@ type NameTest = (name: string) => boolean
 export function unpackInto(folder: string, archive: string, beginsFileName: NameTest): readonly LeftOut[] {
   const leftOut: LeftOut[] = []
 
-  for (const entry of openArchive(readFileSync(archive), () => true)) {
+  for (const entry of openArchive(onDisk(archive), () => true)) {
     const file = { ...entry, path: pathOf(entry, beginsFileName) }
     const why = unpackFile(folder, file)
     if (why === undefined) continue

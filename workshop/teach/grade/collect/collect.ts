@@ -76,7 +76,7 @@ function findingsIn(found: FoundWork, projects: readonly Stage[], look: Look, se
   const read = memoize((parent: string | undefined) => readProjects(found, contents, projects, parent))
 
   return projects.map((stage) => {
-    const { versions, ...notes } = versionsOf(stage, contents, (parent) => read(parent).files)
+    const { versions, ...notes } = versionsOf(stage, contents, read)
     const unreadable = unreadableIn(found, notes.unreadable, look)
 
     // A repository keeps its commits, so one of those is copied only if somebody has to look at it.

@@ -11,15 +11,18 @@ import { hasCode, writeFiles } from "../../../lib/files.ts"
 import { UsageError } from "../../../lib/usage-error.ts"
 import { oneLine, messageOf } from "../../../lib/text/style.ts"
 import { moodleId } from "../../people/person.ts"
+import { isArchive, startsLikeArchive } from "./archive-formats.ts"
 import { findInBranches } from "./branches.ts"
 import { canvasName, importsIn, isAnonymousName, withoutSuffix } from "./canvas-names.ts"
 import { unpackInto, whatIsLeftOutOf, type LeftOut } from "./class-archive.ts"
 import { withClonesFetched } from "./clones.ts"
+import { onDisk } from "./file-contents.ts"
 import { exportMetadata, findInExport } from "./gradescope.ts"
 import { originOf } from "./git-origin.ts"
 import { formatAuthors, type FoundWork, type IsStudent, type Source } from "./source.ts"
 import { recognize } from "./recognize.ts"
-import { badPathCodes, isArchive, openArchive, startsLikeArchive, listFolder } from "./unpack.ts"
+import { LimitExceeded } from "./read-limits.ts"
+import { badPathCodes, openArchive, listFolder } from "./unpack.ts"
 import { listUpload, machineFaults, maxKeptBytes } from "./upload.ts"
 
 interface FindOptions {
@@ -103,7 +106,8 @@ function unpacked(file: string): ClassFolder {
   try {
     return { folder, leftOut: unpackInto(folder, file, (name) => canvasName.test(name)) }
   } catch (error) {
-    throw new UsageError(`${file}: cannot be unpacked: ${messageOf(error)}`)
+    const advice = error instanceof LimitExceeded ? ". Unpack it yourself, and name the folder" : ""
+    throw new UsageError(`${file}: cannot be unpacked: ${messageOf(error)}${advice}`)
   }
 }
 
@@ -213,7 +217,7 @@ function isDownload(file: string): boolean {
   if (!/\.zip$/i.test(file) || parseName(basename(file)).id !== null) return false
 
   try {
-    const paths = openArchive(readFileSync(file), () => true).map(({ path }) => path.split("/"))
+    const paths = openArchive(onDisk(file), () => true).map(({ path }) => path.split("/"))
     const isOfStudent = ([top = ""]: readonly string[]): boolean => parseName(top).id !== null
     const isFromGradescope = paths.some(([, name]) => name === exportMetadata)
     return isFromGradescope || (paths.length > 0 && paths.every(isOfStudent))

@@ -1,11 +1,12 @@
 /** Reads zip and tar archives that students have submitted, within limits on their size. */
 import { isUtf8 } from "node:buffer"
 import { readdirSync } from "node:fs"
-import { gunzipSync } from "node:zlib"
 import AdmZip from "adm-zip"
 import iconv from "iconv-lite"
-import { Parser } from "tar"
-import { hasCode } from "../../../lib/files.ts"
+import { damaged, formatsOf } from "./archive-formats.ts"
+import { firstPieceOf, type FileContents } from "./file-contents.ts"
+import { addToTotal, LimitExceeded, type UnpackTotals } from "./read-limits.ts"
+import { readTar } from "./read-tar.ts"
 
 export interface SubmittedFile {
   readonly path: string
@@ -16,95 +17,38 @@ export interface SubmittedFile {
   readonly time: number
   /** `null` for links and special files. */
   readonly read: (() => Buffer) | null
+  /** Set for an ordinary file that is not in an archive. */
+  readonly pathOnDisk?: Buffer
 }
 
-/** Running totals for a submission's archives. */
-interface UnpackTotals {
-  entries: number
-  bytes: number
-}
-
-const maxEntries = 200_000
-export const maxBytes = 2 ** 30
-
-/**
- * Adds to the running totals, and throws if they exceed the limits. The total size is limited, since even small
- * archives can expand enormously and all files from tar archives are held in memory.
- */
-export function addToTotal(unpacked: UnpackTotals, entries: number, bytes: number): void {
-  unpacked.entries += entries
-  unpacked.bytes += bytes
-  if (unpacked.entries > maxEntries || unpacked.bytes > maxBytes) throw new Error(tooLarge)
-}
-
-/** Whether a name is that of an archive, even in a format that we cannot read. */
-export const isArchive = (name: string): boolean => /\.(zip|tar|tgz|gz|7z|rar|xz|bz2|zst)$/i.test(name)
-
-/** How each format begins. A name says less: Canvas turns a second `a.tar.gz` into `a.tar-1.gz`, for example. */
-const signatures = {
-  zip: /^PK(\x03\x04|\x05\x06)/,
-  gzip: /^\x1f\x8b/,
-  tar: /^.{256}\0ustar/s,
-  unsupported: /^(7z\xbc\xaf|Rar!\x1a|\xfd7zXZ|BZh\d1AY|\x28\xb5\x2f\xfd)/,
-}
-
-const tarBlockBytes = 512
-
-const startOf = (bytes: Buffer): string => bytes.toString("latin1", 0, tarBlockBytes)
-
-export const startsLikeArchive = (bytes: Buffer): boolean =>
-  Object.values(signatures).some((signature) => signature.test(startOf(bytes)))
+/** A zip file is read into memory, since its directory is at its end. Node reads no larger file at once. */
+const maxZipBytes = 2 ** 31 - 1
 
 /**
  * Returns the files selected by `wanted`. Throws if the archive is damaged or in another format, and so does reading a
  * file that is damaged.
  */
 export function openArchive(
-  bytes: Buffer,
+  archive: FileContents,
   wanted: (path: string) => boolean,
   unpacked: UnpackTotals = { entries: 0, bytes: 0 },
 ): readonly SubmittedFile[] {
   addToTotal(unpacked, 0, 0) // throws if earlier archives have passed the limit: even listing this one takes time
-  if (signatures.zip.test(startOf(bytes))) return listZip(bytes, unpacked).filter(({ path }) => wanted(path))
 
-  const tar = signatures.gzip.test(startOf(bytes)) ? gunzip(bytes, unpacked) : bytes
-  if (!isPlainTar(tar)) throw new Error("it is neither a zip file nor a tar file")
-  return listTar(tar, wanted, unpacked)
+  const formats = formatsOf(firstPieceOf(archive))
+  if (!formats.includes("zip")) {
+    return readTar(archive.pieces(), { isCompressed: formats.includes("gzip"), wanted, unpacked })
+  }
+
+  if (archive.size > maxZipBytes) throw new LimitExceeded("it is too large: the limit for a zip file is 2 GiB")
+  return listZip(archive.read(), unpacked).filter(({ path }) => wanted(path))
 }
-
-/** The library would decompress a file that begins like a compressed one, and our limit would not apply. */
-function isPlainTar(bytes: Buffer): boolean {
-  const formats = Object.values(signatures).filter((signature) => signature.test(startOf(bytes)))
-  return formats.length === 1 && formats[0] === signatures.tar
-}
-
-export const tooLarge = "it is too large"
-const damaged = "it is damaged or incomplete"
 
 /** The libraries' own messages, such as "No END header found", would mean nothing to a student. */
 function unlessDamaged<T>(read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw new Error(damaged, { cause: error })
-  }
-}
-
-/**
- * zlib does not say how much it had decompressed when it found damage, so we assume the worst ratio that deflate has:
- * https://zlib.net/zlib_tech.html. There is a cap, so that one damaged file leaves room for the rest of the upload.
- */
-const bytesChargedFor = (damagedFile: Buffer): number => Math.min(1032 * damagedFile.length, maxBytes / 4)
-
-function gunzip(bytes: Buffer, unpacked: UnpackTotals): Buffer {
-  try {
-    const plain = gunzipSync(bytes, { maxOutputLength: maxBytes })
-    unpacked.bytes += plain.length
-    return plain
-  } catch (error) {
-    if (hasCode(error, ["ERR_BUFFER_TOO_LARGE"])) addToTotal(unpacked, 0, Infinity)
-
-    unpacked.bytes += bytesChargedFor(bytes)
     throw new Error(damaged, { cause: error })
   }
 }
@@ -190,31 +134,6 @@ function decodeName(bytes: Buffer, codePage: "cp850" | "latin1"): string {
 export function listFolder(folder: Buffer): readonly (readonly [name: string, path: Buffer])[] {
   const names = readdirSync(folder, "buffer").toSorted(Buffer.compare)
   return names.map((name) => [decodeName(name, "latin1"), Buffer.concat([folder, Buffer.from("/"), name])])
-}
-
-function listTar(bytes: Buffer, wanted: (path: string) => boolean, unpacked: UnpackTotals): readonly SubmittedFile[] {
-  const found: SubmittedFile[] = []
-
-  const parser = new Parser({
-    strict: true,
-    onReadEntry: (entry) => {
-      const { path, size, type, mtime } = entry
-      addToTotal(unpacked, 1, size)
-
-      const pieces: Buffer[] = []
-      entry.on("data", (piece) => pieces.push(piece))
-      if (type === "Directory" || !wanted(path)) return
-
-      const isOrdinary = type === "File" || type === "OldFile"
-      found.push({ path, size, time: mtime?.getTime() ?? 0, read: isOrdinary ? () => Buffer.concat(pieces) : null })
-    },
-  })
-  parser.end(bytes)
-
-  // A file that was cut off between two entries is valid, except that it lacks the empty block at the end.
-  const isComplete = bytes.subarray(-tarBlockBytes).every((byte) => byte === 0)
-  if (!isComplete) throw new Error(damaged)
-  return found
 }
 
 /**

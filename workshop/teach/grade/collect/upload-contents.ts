@@ -3,16 +3,12 @@ import { posix } from "node:path"
 import { hasCode, hashOf } from "../../../lib/files.ts"
 import { messageOf } from "../../../lib/text/style.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
+import { isArchive, startsLikeArchive } from "./archive-formats.ts"
+import { firstPieceOf, inMemory, onDisk } from "./file-contents.ts"
 import { enclosingFolders, withLowerCaseCourseNames } from "./project-folders.ts"
 import { recognize } from "./recognize.ts"
-import {
-  addToTotal,
-  isArchive,
-  openArchive,
-  startsLikeArchive,
-  whyPathIsUnusable,
-  type SubmittedFile,
-} from "./unpack.ts"
+import { addToTotal, LimitExceeded } from "./read-limits.ts"
+import { openArchive, whyPathIsUnusable, type SubmittedFile } from "./unpack.ts"
 import {
   isStudentsFile,
   machineFaults,
@@ -36,6 +32,16 @@ export interface UploadContents extends Upload {
 /** An archive can contain itself. */
 const maxNestedArchives = 3
 
+/** CPU time, so that a busy machine changes nothing. A whole clone takes a few seconds. */
+const maxSeconds = 60
+
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1e6
+}
+
+const whatToDo = "hand in only the folder projects/"
+
 const documentName = /^\.|\.(pdf|png|jpe?g|gif|webp|heic|mp4|mov|webm|doc|db|ini|rdb|exe|txt|log|md)$/i
 
 /** A binary file that was handed in by itself may be an archive in a format of which we have never heard. */
@@ -54,20 +60,23 @@ export function openUpload(upload: Upload): UploadContents {
   const files: InspectedFile[] = []
   const unreadable: Unreadable[] = [...upload.unreadable]
   const total = { entries: 0, bytes: 0 }
+  const deadline = cpuSeconds() + maxSeconds
+  const isOutOfTime = (): boolean => cpuSeconds() > deadline
   let filesLeft = maxFiles
 
   /** @param archives  the paths of the archives that the file is in, each relative to the one before */
   function inspect(file: SubmittedFile, archives: readonly string[]): void {
     const path = file.path === "" ? upload.name : posix.join(...archives, file.path)
-    let bytes: Buffer = Buffer.alloc(0)
+    let contents = inMemory(Buffer.alloc(0))
 
     try {
       if (file.read !== null && (isArchive(path) || file.size <= maxKeptBytes)) {
         addToTotal(total, 0, file.size)
-        bytes = file.read()
+        contents = isArchive(path) && file.pathOnDisk ? onDisk(file.pathOnDisk) : inMemory(file.read())
       }
 
-      if (!isArchive(path) && !startsLikeArchive(bytes)) {
+      if (!isArchive(path) && !startsLikeArchive(firstPieceOf(contents))) {
+        const bytes = contents.read()
         if (isUnknownBinary(file.path, bytes)) throw new Error("it is not text in UTF-8, a zip file or a tar file")
 
         const resembles = file.size <= limits.bytesPerFile ? recognize(path, String(bytes)) : undefined
@@ -75,11 +84,15 @@ export function openUpload(upload: Upload): UploadContents {
         return
       }
 
-      if (archives.length === maxNestedArchives) throw new Error("it is inside too many other archives")
-      inspectAll(openArchive(bytes, isWantedFromArchive, total), [...archives, file.path])
+      if (archives.length === maxNestedArchives) {
+        throw new LimitExceeded(`it is inside too many other archives: at most ${maxNestedArchives} are opened`)
+      }
+      inspectAll(openArchive(contents, isWantedFromArchive, total), [...archives, file.path])
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
-      unreadable.push({ reason: `${path} cannot be read (${messageOf(error)})`, evidence: hashOf(bytes) })
+
+      const why = error instanceof LimitExceeded ? `${error.message}; ${whatToDo}` : messageOf(error)
+      unreadable.push({ reason: `${path} cannot be read (${why})`, evidence: hashOf(contents.read()) })
     }
   }
 
@@ -88,12 +101,22 @@ export function openUpload(upload: Upload): UploadContents {
     filesLeft -= taken.length
 
     if (taken.length < all.length) {
-      unreadable.push({ reason: "there are too many files to read them all", evidence: "" })
+      const limit = maxFiles.toLocaleString("en-US")
+      unreadable.push({ reason: `there are too many files: the limit is ${limit}; ${whatToDo}`, evidence: "" })
     }
-    for (const file of withoutWorkshop(taken)) inspect(file, archives)
+
+    for (const file of withoutWorkshop(taken)) {
+      if (isOutOfTime()) return
+      inspect(file, archives)
+    }
   }
 
   inspectAll(upload.files, [])
+  if (isOutOfTime())
+    unreadable.push({
+      reason: `it takes too long to read: the limit is ${maxSeconds} seconds; ${whatToDo}`,
+      evidence: "",
+    })
   return { ...upload, files: withLowerCaseCourseNames(files), unreadable }
 }
 

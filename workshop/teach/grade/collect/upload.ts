@@ -64,8 +64,8 @@ export function listUpload(place: string): Upload {
       // On a shared machine, it is the student who sets a file's permissions.
       if (stat.isFile()) accessSync(pathOnDisk, constants.R_OK)
 
-      const read = stat.isFile() ? () => readFileSync(pathOnDisk) : null
-      files.push({ path, size: stat.size, time: stat.mtimeMs, read })
+      const contents = stat.isFile() ? { read: () => readFileSync(pathOnDisk), pathOnDisk } : { read: null }
+      files.push({ path, size: stat.size, time: stat.mtimeMs, ...contents })
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
 

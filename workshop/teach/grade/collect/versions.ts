@@ -9,10 +9,11 @@ import { stages, type Stage } from "../../../course/stages.ts"
 import { hashFiles } from "../../../lib/files.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { clip, formatSome, oneLine } from "../../../lib/text/style.ts"
+import { possibleFilesFor } from "../../../test-runner/compile/possible-files.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
 import type { ProjectFiles } from "../facts/facts.ts"
 import { copiesOf, enclosingFolders, isForOurCode } from "./project-folders.ts"
-import { withoutSourceMapLinks } from "./read-submission.ts"
+import { withoutSourceMapLinks, type SubmittedFiles } from "./read-submission.ts"
 import { isUnchanged, recognize, skeletonFilesOf } from "./recognize.ts"
 import { maxNameBytes, maxShownPath } from "./unpack.ts"
 import type { UploadContents } from "./upload-contents.ts"
@@ -56,11 +57,12 @@ const maxCopies = 5
 export function versionsOf(
   stage: Stage,
   upload: UploadContents,
-  readCopy: (parent: string | undefined) => ProjectFiles,
+  readCopy: (parent: string | undefined) => SubmittedFiles,
 ): Versions {
   const parents = copiesOf(upload.files, stage).slice(0, maxCopies)
-  const first = readCopy(undefined)
-  const others = parents.slice(1).map(readCopy)
+  const first = readCopy(undefined).files
+  const others = parents.slice(1).map((parent) => readCopy(parent).files)
+  const ignored = new Map([undefined, ...parents.slice(1)].flatMap((parent) => [...readCopy(parent).ignored]))
   const copies = [first, ...others]
   const misplaced = findMisplaced(stage, upload, copies)
 
@@ -78,7 +80,7 @@ export function versionsOf(
 
   return {
     versions: candidates.filter(({ files }) => files.has(indexOf(stage))),
-    unreadable: unreadableWithProject(stage, upload, candidates, plan.untried),
+    unreadable: unreadableWithProject(stage, upload, candidates, plan.untried, ignored),
     remarks: [...describeCopies(stage, parents), ...describePlacement(plan)].map(oneLine),
   }
 }
@@ -147,11 +149,15 @@ function findMisplaced(
   const seen = new Set(used.map(([, bytes]) => String(bytes)))
   const skeleton = skeletonFilesOf(stage).map(({ path }) => path)
 
+  // In reverse, so that the first of two files with the same stem counts.
+  const places = used.map(([place]) => place).filter((place) => isIn(place, stage))
+  const placeByStem = new Map(places.toReversed().map((place) => [stemOf(place), place]))
+
   // No skeleton shows what a student's own helper looks like, so another version of it is recognized by its name.
   function namesakeOf(path: string): string | undefined {
     const isOfOtherProject = stages.some(({ name }) => name !== stage.name && path.includes(name))
     if (isOfOtherProject || !/(?<!\.test)\.[cm]?ts(\.\w+)?$/i.test(path)) return undefined
-    return used.find(([place]) => isIn(place, stage) && stemOf(place) === stemOf(path))?.[0]
+    return placeByStem.get(stemOf(path))
   }
 
   const misplaced: MisplacedFile[] = []
@@ -174,20 +180,21 @@ function unreadableWithProject(
   upload: UploadContents,
   versions: readonly Version[],
   untried: readonly MisplacedFile[],
+  ignored: SubmittedFiles["ignored"],
 ): readonly Unreadable[] {
   const onlyVersion = versions.length === 1 ? versions[0] : undefined
   const besideSkeleton = onlyVersion ? unreadableBesideSkeleton(stage, onlyVersion.files, upload) : []
   const unplaced = untried.map((file) => ({ reason: describeMisplaced(file), evidence: file.bytes }))
-  const gaps = versions.flatMap(({ files }) => [...gapsIn(stage, files), ...unwritableIn(files)])
+  const gaps = versions.flatMap(({ files }) => [...gapsIn(stage, files, ignored), ...unwritableIn(files)])
 
   return [...upload.unreadable, ...besideSkeleton, ...unplaced, ...gaps]
 }
 
 /** Finds what keeps a version from being the whole project: files that are missing, damaged or mixed up. */
-function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
+function gapsIn(stage: Stage, files: ProjectFiles, ignored: SubmittedFiles["ignored"]): readonly Unreadable[] {
   const { used, missing } = usageOf(stage, files)
   const evidence = hashFiles(used)
-  const gaps: Unreadable[] = missing.map((path) => ({ reason: `${path} is needed, but was not found`, evidence }))
+  const gaps: Unreadable[] = missing.map((path) => ({ reason: describeMissing(path, ignored), evidence }))
   if (files.get(indexOf(stage))?.length === 0) gaps.push({ reason: `${indexOf(stage)} is empty`, evidence })
 
   for (const [path, bytes] of used) {
@@ -199,6 +206,11 @@ function gapsIn(stage: Stage, files: ProjectFiles): readonly Unreadable[] {
   }
 
   return gaps
+}
+
+function describeMissing(path: string, ignored: SubmittedFiles["ignored"]): string {
+  const [why] = possibleFilesFor(path).flatMap((file) => ignored.get(file) ?? [])
+  return why === undefined ? `${path} is needed, but was not found` : `${path} is needed, but was ignored: ${why}`
 }
 
 /** An archive can have files that no disk can. The grader could not write them, and so could not run the others. */

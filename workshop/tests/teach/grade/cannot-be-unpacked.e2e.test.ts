@@ -1,4 +1,5 @@
 /** Tests that an upload which cannot be unpacked is reported under its student's name, and holds up nobody else. */
+import { truncateSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
 import AdmZip from "adm-zip"
@@ -6,7 +7,9 @@ import { Header, Pax } from "tar"
 import { expect, test } from "vitest"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { formatAuthors } from "../../../teach/grade/collect/source.ts"
-import { openArchive, tooLarge } from "../../../teach/grade/collect/unpack.ts"
+import { inMemory } from "../../../teach/grade/collect/file-contents.ts"
+import { maxBytes, tooLarge } from "../../../teach/grade/collect/read-limits.ts"
+import { openArchive } from "../../../teach/grade/collect/unpack.ts"
 import { maxFiles } from "../../../teach/grade/collect/upload.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
@@ -62,13 +65,33 @@ test("a file that looks like a tar file and like a gzip file at once is not deco
   expect(collectFrom(makeFolder({ "work.tgz": gzipSync(both) })).unreadable).toContain("neither a zip file nor a tar")
 })
 
-test("only a few large gzip files with damage are decompressed, since each can take seconds", () => {
-  const cutOff = gzipSync(Buffer.alloc(2 ** 20), { level: 0 }).subarray(0, -1)
-  const unpacked = { entries: 0, bytes: 0 }
-  const open = () => openArchive(cutOff, () => true, unpacked)
+test("what a damaged gzip file unpacks to counts towards the limit, even if it comes after the tar file's end", () => {
+  const cutOff = gzipSync(Buffer.concat([emptyTarEntry("a.txt"), Buffer.alloc(2 ** 20)])).subarray(0, -1)
+  const unpacked = { entries: 0, bytes: maxBytes - 1.5 * 2 ** 20 }
+  const open = () => openArchive(inMemory(cutOff), () => true, unpacked)
 
-  for (let i = 0; i < 5; i++) expect(open).toThrow("damaged")
+  expect(open).toThrow("damaged")
   expect(open).toThrow(tooLarge)
+})
+
+test("a class's zip file of more than 2 GiB is refused with the limit and with advice", () => {
+  const file = join(makeFolder({ "class.zip": zip({ [`ada/${logFile}`]: "" }) }), "class.zip")
+  truncateSync(file, 2 ** 31) // the added part is a hole, which takes no space
+
+  expect(() => findSubmissions(file)).toThrow("the limit for a zip file is 2 GiB. Unpack it yourself")
+})
+
+test.each([
+  { helpers: 1, bytes: 250_001, limit: "the limit is 250 kB" },
+  { helpers: 85, bytes: 249_000, limit: "the limit is 2000 source files and 20 MiB" },
+])("a needed file that is past a limit is not called missing: $limit", ({ helpers, bytes, limit }) => {
+  const names = Array.from({ length: helpers }, (_, i) => `part${i}.ts`)
+  const imports = names.map((name) => `import "./${name}"\n`).join("")
+  const parts = Object.fromEntries(names.map((name) => [`projects/04-the-log/${name}`, "/".repeat(bytes)]))
+
+  const { unreadable } = collectFrom(makeFolder({ [logFile]: imports + correctLog(), ...parts }))
+  expect(unreadable).toContain(limit)
+  expect(unreadable).not.toContain("not found")
 })
 
 test("the limit on the number of files holds for all archives of an upload together", () => {

@@ -7,7 +7,9 @@ import { expect, test } from "vitest"
 import { findSubmissions } from "../../../teach/grade/collect/find-submissions.ts"
 import { formatAuthors } from "../../../teach/grade/collect/source.ts"
 import { readSubmission } from "../../../teach/grade/collect/read-submission.ts"
-import { openArchive, tooLarge } from "../../../teach/grade/collect/unpack.ts"
+import { onDisk } from "../../../teach/grade/collect/file-contents.ts"
+import { tooLarge } from "../../../teach/grade/collect/read-limits.ts"
+import { openArchive } from "../../../teach/grade/collect/unpack.ts"
 import { parseStages } from "../../../course/stages.ts"
 import { writeFiles } from "../../../lib/files.ts"
 import { courseRoot } from "../../../lib/roots.ts"
@@ -271,8 +273,8 @@ test("the total size of all archives is limited", () => {
   const maxBytes = 2 ** 30
   const unpacked = { entries: 0, bytes: maxBytes - 20 } // leaves room to unpack the file once
 
-  expect(openArchive(readFileSync(file), () => true, unpacked)).toHaveLength(1)
-  expect(() => openArchive(readFileSync(file), () => true, unpacked)).toThrow(tooLarge)
+  expect(openArchive(onDisk(file), () => true, unpacked)).toHaveLength(1)
+  expect(() => openArchive(onDisk(file), () => true, unpacked)).toThrow(tooLarge)
 })
 
 test.each([

@@ -1,0 +1,84 @@
+/** Reads a tar file piece by piece, so that the files that we skip, such as `node_modules`, take no memory. */
+import { Gunzip } from "minizlib"
+import { Parser } from "tar"
+import { damaged, formatsOf, tarBlockBytes } from "./archive-formats.ts"
+import { addToTotal, type UnpackTotals } from "./read-limits.ts"
+import type { SubmittedFile } from "./unpack.ts"
+
+interface TarOptions {
+  readonly isCompressed: boolean
+  readonly wanted: (path: string) => boolean
+  readonly unpacked: UnpackTotals
+}
+
+export function readTar(
+  stored: Iterable<Buffer>,
+  { isCompressed, wanted, unpacked }: TarOptions,
+): readonly SubmittedFile[] {
+  const found: SubmittedFile[] = []
+
+  const parser = new Parser({
+    strict: true,
+    onReadEntry: (entry) => {
+      const { path, size, type, mtime } = entry
+      addToTotal(unpacked, 1, isCompressed ? 0 : size) // `gunzip` counts the bytes
+
+      if (type === "Directory" || !wanted(path)) {
+        entry.resume()
+        return
+      }
+
+      // Each piece is copied, since it would otherwise keep the skipped files around it in memory.
+      const pieces: Buffer[] = []
+      entry.on("data", (piece) => pieces.push(Buffer.from(piece)))
+
+      const isOrdinary = type === "File" || type === "OldFile"
+      found.push({ path, size, time: mtime?.getTime() ?? 0, read: isOrdinary ? () => Buffer.concat(pieces) : null })
+    },
+  })
+  parser.on("error", failAsDamaged)
+
+  let lastBlock: Buffer | undefined
+  for (const piece of isCompressed ? gunzip(stored, unpacked) : stored) {
+    // The library would decompress a file that also begins like a compressed one, and our limit would not apply.
+    if (!lastBlock && formatsOf(piece).join() !== "tar") throw new Error(notAnArchive)
+
+    parser.write(piece)
+    lastBlock = Buffer.concat([lastBlock ?? Buffer.alloc(0), piece.subarray(-tarBlockBytes)]).subarray(-tarBlockBytes)
+  }
+  if (!lastBlock) throw new Error(notAnArchive)
+  parser.end()
+
+  // A file that was cut off between two entries is valid, except that it lacks the empty block at the end.
+  if (lastBlock.some((byte) => byte !== 0)) throw new Error(damaged)
+  return found
+}
+
+const notAnArchive = "it is neither a zip file nor a tar file"
+
+function failAsDamaged(cause: unknown): never {
+  throw new Error(damaged, { cause })
+}
+
+/** Node's own zlib decompresses piece by piece only asynchronously. */
+function* gunzip(stored: Iterable<Buffer>, unpacked: UnpackTotals): Generator<Buffer> {
+  const ready: Buffer[] = []
+  const stream = new Gunzip({})
+  stream.on("error", failAsDamaged)
+  stream.on("data", (piece) => {
+    addToTotal(unpacked, 0, piece.length)
+    ready.push(piece)
+  })
+
+  try {
+    for (const piece of stored) {
+      stream.write(piece)
+      yield* ready.splice(0)
+    }
+
+    stream.end()
+    yield* ready.splice(0)
+  } finally {
+    stream.close()
+  }
+}
