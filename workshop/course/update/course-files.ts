@@ -5,18 +5,19 @@
  */
 import { createHash } from "node:crypto"
 import { git, tryGit } from "../../lib/git.ts"
+import { memoize } from "../../lib/memoize.ts"
 import { isPlan, parseRecord, recordPath } from "../skeletons.ts"
 import { kitFile } from "../stages.ts"
-import { has, versionsIn, toFileVersions, treeOf, type FileVersion, type FileVersions } from "./git-files.ts"
+import { has, versionsIn, treeOf, type FileVersion } from "./git-files.ts"
 
 export interface CourseFiles {
   /** What a student who has changed nothing should have, by path. */
   readonly latest: ReadonlyMap<string, FileVersion>
   /**
-   * Every version of each file that the course has shipped. A file that matches one of these has none of a student's
-   * work, so nothing is lost by replacing it.
+   * Lists every version that the course has shipped, for each file. A file that matches one of these has none of a
+   * student's work, so nothing is lost by replacing it. Finding them all takes seconds, and few files need it.
    */
-  readonly history: FileVersions
+  readonly history: ReadonlyMap<string, () => ReadonlySet<string>>
   /** The files in which `main` differs from `latest`. */
   readonly modifiedOnMain: readonly string[]
 }
@@ -53,11 +54,11 @@ export function readCourseFiles(repository: string, course: string): CourseFiles
   const latest = latestFiles(repository, releases.newest, onMain)
 
   const pushed = versionsIn(repository, [course, "--"])
-  const released = versionsIn(repository, [...releases.selection, "--"])
+  const released = releases.isEveryCommit ? pushed : versionsIn(repository, [...releases.selection, "--"])
   const recorded = recordedVersions(repository, releases)
 
   function versionsOf(path: string): ReadonlySet<string> | undefined {
-    if (comesFromRecord(path)) return recorded.get(path)
+    if (comesFromRecord(path)) return recorded(path)
     if (comesFromRelease(path) && path !== recordPath) return released.get(path)
     if (isNeeded(path)) return pushed.get(path)
 
@@ -70,7 +71,7 @@ export function readCourseFiles(repository: string, course: string): CourseFiles
   }
 
   const paths = [...new Set([...pushed.keys(), ...latest.keys()])]
-  const history = new Map(paths.map((path) => [path, versionsOf(path) ?? new Set<string>()]))
+  const history = new Map(paths.map((path) => [path, () => versionsOf(path) ?? new Set<string>()]))
   const modifiedOnMain = paths.filter((path) => onMain.get(path)?.hash !== latest.get(path)?.hash).toSorted()
   return { latest, history, modifiedOnMain }
 }
@@ -80,6 +81,7 @@ interface Releases {
   readonly newest: string
   /** Arguments for `git log` that select all of them. */
   readonly selection: readonly string[]
+  readonly isEveryCommit: boolean
 }
 
 /**
@@ -93,8 +95,8 @@ function releasesOf(repository: string, course: string): Releases {
   const commits = output.split("\n").filter((commit) => commit !== "")
 
   const [newest] = commits
-  if (newest === undefined) return { newest: course, selection: [course] }
-  return { newest, selection: ["--no-walk", ...commits] }
+  if (newest === undefined) return { newest: course, selection: [course], isEveryCommit: true }
+  return { newest, selection: ["--no-walk", ...commits], isEveryCommit: false }
 }
 
 function latestFiles(
@@ -125,16 +127,21 @@ function store(repository: string, text: string): FileVersion {
 }
 
 /**
- * Returns every version of each skeleton that the record has ever had. Reading only the added lines is much quicker
- * than reading each record.
+ * Returns a function that lists every version of a skeleton that the record has ever had. Reading only the added lines
+ * is much quicker than reading each record.
  */
-function recordedVersions(repository: string, { newest, selection }: Releases): FileVersions {
+function recordedVersions(repository: string, { newest, selection }: Releases): (path: string) => ReadonlySet<string> {
   const format = ["--format=", "--patch", "--unified=0", "--text", "--no-color", "--root", "-m", "--full-history"]
-  const patches = git(repository, ["log", ...format, ...selection, "--", recordPath])
-  const added = new Set(patches.match(/(?<=^\+)projects\/.*/gm))
+  let lines: readonly string[] | undefined
 
-  const files = parseRecord([...added].join("\n"))
-  return toFileVersions(files.map(({ path, text }) => ({ path, hash: blobHashOf(text, newest) })))
+  return memoize((path) => {
+    lines ??= git(repository, ["log", ...format, ...selection, "--", recordPath]).split("\n")
+
+    const start = `+${path} `
+    const added = lines.filter((line) => line.startsWith(start)).map((line) => line.slice(1))
+    const files = parseRecord(added.join("\n")).filter((file) => file.path === path)
+    return new Set(files.map(({ text }) => blobHashOf(text, newest)))
+  })
 }
 
 const sha1Digits = 40

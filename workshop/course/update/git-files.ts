@@ -30,7 +30,7 @@ export function versionsIn(repository: string, selection: readonly string[]): Fi
   return toFileVersions([...entries].map(([, hash = "", path = ""]) => ({ path, hash })))
 }
 
-export function toFileVersions(versions: readonly { readonly path: string; readonly hash: string }[]): FileVersions {
+function toFileVersions(versions: readonly { readonly path: string; readonly hash: string }[]): FileVersions {
   const history = new Map<string, Set<string>>()
   for (const { path, hash } of versions) {
     const hashes = history.get(path) ?? new Set<string>()

@@ -37,14 +37,10 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   const latest = withLanguages(repository, courseFiles.latest)
   const history = withLanguages(repository, courseFiles.history)
 
-  // The versions that this repository has already seen: those committed on its own branch, those in the course's first
-  // commit, and the skeletons that earlier updates have merged in.
+  // The versions that this repository has already seen: those committed on its own branch, and those in the course's
+  // first commit.
   const committedHere = versionsIn(repository, ["--first-parent", "HEAD", "--"])
   const firstRelease = withLanguages(repository, versionsIn(repository, ["--max-parents=0", course, "--"]))
-  const fetched = withLanguages(
-    repository,
-    versionsIn(repository, ["--full-history", "HEAD", "--", "projects", "workshop/languages"]),
-  )
 
   const stateOf = compareWithCourse(repository, { latest, history }, committedHere)
 
@@ -73,10 +69,18 @@ export function planUpdate(repository: string, course: string, isGenerated: (pat
   // A file that stays is listed only if the course has a version that this repository never had.
   const own = different.filter((path) => !mayReplace(path) && path !== lockfile && isNew(path))
   const kept = [...own.filter((path) => !isSkeleton(path)), ...blocked.filter((path) => latest.has(path))]
-  const keptWork = own.filter((path) => isSkeleton(path) && !hasLatest(fetched, path))
+  const ownWork = own.filter(isSkeleton)
+  const merged = ownWork.length > 0 ? skeletonsMergedInto(repository) : new Map<string, ReadonlySet<string>>()
+  const keptWork = ownWork.filter((path) => !hasLatest(merged, path))
 
   const missingPackages = kept.includes(manifest) ? packagesToInstall(repository, course) : []
   return { changes, kept, keptWork, missingPackages, modifiedOnMain: courseFiles.modifiedOnMain }
+}
+
+/** The versions of the skeletons that earlier updates have merged in. */
+function skeletonsMergedInto(repository: string): FileVersions {
+  const selection = ["--full-history", "HEAD", "--", "projects", "workshop/languages"]
+  return withLanguages(repository, versionsIn(repository, selection))
 }
 
 /** A file is `outdated` if it is an earlier version from the course, and `own` if somebody changed or deleted it. */
@@ -95,7 +99,7 @@ function compareWithCourse(
     const otherHashes = copies.map((copy) => copy.get(path)?.hash).filter((hash) => hash !== latest.get(path)?.hash)
     if (otherHashes.length === 0) return "up to date"
 
-    const isChanged = otherHashes.some((hash) => hash !== undefined && history.get(path)?.has(hash) !== true)
+    const isChanged = otherHashes.some((hash) => hash !== undefined && history.get(path)?.().has(hash) !== true)
     const isDeleted = !workingFiles.has(path) && committedHere.has(path) && !isNeeded(path)
     return isChanged || isDeleted ? "own" : "outdated"
   }

@@ -64,7 +64,7 @@ function workIn(clone: string, main: string, commits: readonly string[]) {
   // Only the hashes are compared, since `start --language` copies the course's files to other paths.
   const { history } = readCourseFiles(clone, main)
   const shipped = [...history].filter(([path]) => /^(projects|workshop\/languages)\//.test(path))
-  const shippedHashes = new Set(shipped.flatMap(([, hashes]) => [...hashes]))
+  const shippedHashes = new Set(shipped.flatMap(([, versions]) => [...versions()]))
 
   const pushed = versionsIn(clone, ["--full-history", ...commits, "--", "projects"])
   const written = [...pushed].filter(([path]) => /^projects\/[^/]+\//.test(path) && isWrittenByStudents(path))
