@@ -62,6 +62,7 @@ function assertOnEveryServer(n: number, names: readonly string[], nameOf: (actio
   assertEqual([...missing], [], `${scenario}: what never happened`)
 }
 
+// The weights give the two longest searches different processes.
 group("8d", "The mix of faults", { timeFactor: 6 }, () => {
   test("8d.1", "different seeds give different schedules", { rules: [20, 25] }, () => {
     /**
@@ -128,7 +129,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
   test(
     "8d.5",
     "a failing schedule can be replayed and ends with the violation",
-    { rules: [21, 25], timeFactor: 40 },
+    { rules: [21, 25], timeFactor: 40, weight: 45 },
     () => {
       assertCommitsInTwoTerms(3)
 
@@ -150,7 +151,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
   test(
     "8d.6",
     "Figure 8 is found within 20,000 schedules (3 servers)",
-    { rules: [26], timeFactor: 40, points: 3 },
+    { rules: [26], timeFactor: 40, weight: 80, points: 3 },
     () => {
       const searched = assertFindsBug({ ...figure8, ...watchedFigure8() }, { seed: 1, schedules: 20_000 })
 
@@ -164,7 +165,7 @@ group("8d", "The mix of faults", { timeFactor: 6 }, () => {
   test(
     "8d.7",
     "each of sixteen other bugs is found within 10,000 schedules",
-    { rules: [25, 26], expensive: true, timeFactor: 40, points: 2 },
+    { rules: [25, 26], expensive: true, timeFactor: 40, weight: 70, points: 2 },
     () => {
       assertCommitsInTwoTerms(3)
 

@@ -17,7 +17,7 @@ import type { Connect } from "../../workshop/raft/cluster/load-generator.ts"
 
 const connect: Connect = (options) => project.connectCluster(options)
 
-group("10g", "Count to a thousand", { timeFactor: 4, expensive: true, startsPrograms: true }, () => {
+group("10g", "Count to a thousand", { timeFactor: 4, weight: 40, expensive: true, startsPrograms: true }, () => {
   test(
     "10g.1",
     "three processes start, respond, exit on `quit`, and restart",

@@ -11,6 +11,7 @@ import { error } from "../../support/store/store-model.ts"
 import { connectClient, moved, errorNameOf, noLeader, withSessions } from "../support/client/fake-servers.ts"
 import { integer } from "../../support/store/values.ts"
 import { ScriptedServer } from "../support/client/resp.ts"
+import { inVirtualTime } from "../support/client/virtual-time.ts"
 
 /** The leaders, one after another, and what the other two servers do meanwhile. */
 const leaderSequence = [
@@ -93,38 +94,47 @@ group("10f", "The client", () => {
     "10f.36",
     "the client gets past servers that redirect to a leader that is gone",
     { rules: [51], timeFactor: 3 },
-    async ({ after }) => {
-      const run = async (roles: readonly string[]): Promise<void> => {
-        const gone = { host: "127.0.0.1", port: await freePort() }
-        let reportTrapped: (description: string) => void = () => undefined
-        const trapped = new Promise<string>((resolve) => (reportTrapped = resolve))
+    ({ after }) =>
+      inVirtualTime(after, async (time) => {
+        const run = async (roles: readonly string[]): Promise<void> => {
+          const gone = { host: "127.0.0.1", port: await freePort() }
+          let reportTrapped: (description: string) => void = () => undefined
+          const trapped = new Promise<string>((resolve) => (reportTrapped = resolve))
 
-        const keepRedirecting = () => {
-          let redirects = 0
-          return () => {
-            redirects++
-            if (redirects === maxRedirects) reportTrapped(`${maxRedirects} redirects from one server, and no result`)
-            return moved(gone)
+          const keepRedirecting = () => {
+            let redirects = 0
+            return () => {
+              redirects++
+              if (redirects === maxRedirects) reportTrapped(`${maxRedirects} redirects from one server, and no result`)
+              return moved(gone)
+            }
           }
+
+          const start = async (role: string) => {
+            if (role === "gone") return gone
+
+            const address = { ...gone, port: await freePort() }
+            const script = role === "leads" ? withSessions(() => ":1\r\n") : keepRedirecting()
+            await ScriptedServer.start(after, script, address.port, address.host)
+            return address
+          }
+
+          const client = connectClient(after, { addresses: await Promise.all(roles.map(start)) })
+          const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
+          const outcome = Promise.race([client.command("INCR", "n").catch(errorNameOf), trapped])
+
+          let isOver = false
+          void outcome.then(() => (isOver = true))
+          await awaiting(
+            `a reply (${scenario})`,
+            time.runUntil(() => isOver),
+          )
+          assertMatches(await outcome, integer(1), scenario)
         }
 
-        const start = async (role: string) => {
-          if (role === "gone") return gone
-
-          const address = { ...gone, port: await freePort() }
-          const script = role === "leads" ? withSessions(() => ":1\r\n") : keepRedirecting()
-          await ScriptedServer.start(after, script, address.port, address.host)
-          return address
-        }
-
-        const client = connectClient(after, { addresses: await Promise.all(roles.map(start)) })
-        const scenario = `the servers, in order: ${roles.join(", ")}. An outdated one redirects to the one that is gone`
-        const outcome = Promise.race([client.command("INCR", "n").catch(errorNameOf), trapped])
-        assertMatches(await awaiting(`a reply (${scenario})`, outcome), integer(1), scenario)
-      }
-
-      await Promise.all([run(["outdated", "leads", "gone"]), run(["outdated", "outdated", "leads", "gone"])])
-    },
+        await run(["outdated", "leads", "gone"])
+        await run(["outdated", "outdated", "leads", "gone"])
+      }),
   )
 })
 
