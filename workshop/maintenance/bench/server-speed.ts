@@ -1,8 +1,6 @@
 /** Benchmarks of the reference servers of projects 10 and 11, as real processes. */
-import { execFile } from "node:child_process"
 import { join } from "node:path"
 import { setTimeout as wait } from "node:timers/promises"
-import { promisify } from "node:util"
 import { makeTempFolder } from "#host/temp-folders"
 import { withCleanUp, type After } from "../../lib/clean-up.ts"
 import { print } from "../../lib/text/output.ts"
@@ -11,22 +9,24 @@ import { pipeline, type Status } from "../../raft/cluster/status.ts"
 import { pollUntil } from "../../raft/cluster/violation.ts"
 import { bundleReference } from "../../raft/loader/find-code.ts"
 import { stop } from "../soak/recipes.ts"
+import { compareStores } from "./stores/compare.ts"
+import { startEtcd } from "./stores/etcd.ts"
+import { toStore } from "./stores/ours.ts"
+import type { Store } from "./stores/store.ts"
 
 /**
- * Runs `redis-benchmark` against a local three-server cluster, first for project 10 and then for project 11. Then
- * measures, for each project, how a follower catches up after an absence.
+ * Measures a local three-server cluster of project 10, of project 11, and of etcd if that is installed. Then measures,
+ * for each project, how a follower catches up after an absence.
  */
 export async function measureServers(): Promise<void> {
-  for (const project of [10, 11]) {
-    await withCleanUp(async (after) => {
-      const cluster = await startCluster(after, project)
-      for (const clients of [1, 16, 64]) {
-        const port = cluster.port(await cluster.leader())
-        const lines = await runBenchmark(port, { clients, commands: "set,get", count: 500 * clients })
-        for (const line of lines) print(`project ${project}, clients: ${clients}, ${line}`)
-      }
-    })
-  }
+  await withCleanUp(async (after) => {
+    const ours: Store[] = []
+    for (const project of [10, 11]) ours.push(toStore(`project ${project}`, await startCluster(after, project)))
+
+    const etcd = await startEtcd(after)
+    if (!etcd) print("etcd is not installed, so there is no comparison with it")
+    await compareStores(ours, etcd)
+  })
 
   for (const project of [10, 11]) await withCleanUp((after) => measureReturn(after, project))
 }
@@ -115,26 +115,4 @@ async function fill(port: number, { keys, bytes }: { readonly keys: number; read
     const refusal = replies.find((reply) => reply !== "+OK\r\n")
     if (refusal !== undefined) throw new Error(`cannot fill the store: ${refusal}`)
   }
-}
-
-interface Workload {
-  readonly clients: number
-  /** Such as `set,get`. */
-  readonly commands: string
-  /** How often each command is sent. */
-  readonly count: number
-}
-
-/** Runs `redis-benchmark`, and returns a line with the rate of each command. */
-async function runBenchmark(port: number, { clients, commands, count }: Workload): Promise<readonly string[]> {
-  const options = { p: port, c: clients, t: commands, n: count, r: 1_000, d: 100 } // 1,000 keys, 100 bytes each
-  const args = Object.entries(options).flatMap(([name, value]) => [`-${name}`, String(value)])
-
-  const { stdout } = await promisify(execFile)("redis-benchmark", [...args, "-q"]).catch((cause: unknown) => {
-    const isMissing = cause instanceof Error && "code" in cause && cause.code === "ENOENT"
-    if (isMissing) throw new Error("redis-benchmark not found: install redis-tools", { cause })
-    return { stdout: "" } // it exits at the first error reply
-  })
-
-  return stdout.match(/^\w+: .* requests per second.*$/gm) ?? ["interrupted by an election"]
 }

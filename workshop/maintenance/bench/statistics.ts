@@ -10,10 +10,14 @@ export function median(values: readonly number[]): number {
 /** More than three digits would only show noise. */
 const formatNumber = (n: number): string => n.toLocaleString("en-US", { maximumSignificantDigits: 3 })
 
-/** Prints the median and range of the given measurements. */
-export function printMeasurements(label: string, unit: string, values: readonly number[]): void {
+/** Formats the median and range of the given measurements. */
+export function formatMeasurements(unit: string, values: readonly number[]): string {
   const range = `${formatNumber(Math.min(...values))} to ${formatNumber(Math.max(...values))}`
-  print(`${label}: ${formatNumber(median(values))} ${unit} (${range})`)
+  return `${formatNumber(median(values))} ${unit} (${range})`
+}
+
+export function printMeasurements(label: string, unit: string, values: readonly number[]): void {
+  print(`${label}: ${formatMeasurements(unit, values)}`)
 }
 
 /** Measures the CPU time used by `work`, in seconds. */
