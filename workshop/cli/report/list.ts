@@ -180,7 +180,7 @@ function formatLine(test: TestOutcome, note: string, explained: readonly TestOut
 
   if (!failure) return line(icon.pass)
   if (failure.kind === "not-written") return line(icon.todo)
-  if (isUndecided(failure)) return line(icon.todo, dim(" (undecided, after another test's timeout)"))
+  if (isUndecided(failure)) return line(icon.todo, dim(" (undecided, after another test's timeout or crash)"))
 
   if (!explained.includes(test)) return line(icon.fail)
 
