@@ -112,11 +112,12 @@ export function openUpload(upload: Upload): UploadContents {
   }
 
   inspectAll(upload.files, [])
-  if (isOutOfTime())
+  if (isOutOfTime()) {
     unreadable.push({
       reason: `it takes too long to read: the limit is ${maxSeconds} seconds; ${whatToDo}`,
       evidence: "",
     })
+  }
   return { ...upload, files: withLowerCaseCourseNames(files), unreadable }
 }
 
