@@ -9,14 +9,8 @@ import { hasCode, hashOf } from "../../../lib/files.ts"
 import { clip } from "../../../lib/text/style.ts"
 import { onDisk } from "./file-contents.ts"
 import { maxBytes, tooLarge } from "./read-limits.ts"
-import {
-  badPathCodes,
-  maxNameBytes,
-  maxShownPath,
-  openArchive,
-  whyPathIsUnusable,
-  type SubmittedFile,
-} from "./unpack.ts"
+import type { SubmittedFile } from "./submitted-file.ts"
+import { badPathCodes, maxNameBytes, maxShownPath, openArchive, whyPathIsUnusable } from "./unpack.ts"
 
 /** A file that could not be unpacked. */
 export interface LeftOut {

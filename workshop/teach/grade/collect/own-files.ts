@@ -3,7 +3,7 @@ import { readSkeletons, withUnixLines } from "../../../course/skeletons.ts"
 import { memoize } from "../../../lib/memoize.ts"
 import { clip, oneLine } from "../../../lib/text/style.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
-import type { SubmittedFile } from "./unpack.ts"
+import type { SubmittedFile } from "./submitted-file.ts"
 import type { UploadContents } from "./upload-contents.ts"
 
 const maxPathLength = 200

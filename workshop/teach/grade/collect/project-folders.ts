@@ -1,7 +1,7 @@
 /** Finds the projects among a submission's files. Students upload them at any depth, and sometimes more than once. */
 import { stages, type Stage } from "../../../course/stages.ts"
 import { depthOf } from "../../../test-runner/sandbox/graded-files.ts"
-import type { SubmittedFile } from "./unpack.ts"
+import type { SubmittedFile } from "./submitted-file.ts"
 
 /** A path prefix and its replacement, or `null` if these files are ignored. */
 export interface PathMapping {

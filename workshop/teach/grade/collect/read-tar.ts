@@ -3,7 +3,7 @@ import { Gunzip } from "minizlib"
 import { Parser } from "tar"
 import { damaged, formatsOf, tarBlockBytes } from "./archive-formats.ts"
 import { addToTotal, type UnpackTotals } from "./read-limits.ts"
-import type { SubmittedFile } from "./unpack.ts"
+import type { SubmittedFile } from "./submitted-file.ts"
 
 interface TarOptions {
   readonly isCompressed: boolean

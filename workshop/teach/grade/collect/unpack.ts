@@ -7,19 +7,7 @@ import { damaged, formatsOf } from "./archive-formats.ts"
 import { firstPieceOf, type FileContents } from "./file-contents.ts"
 import { addToTotal, LimitExceeded, type UnpackTotals } from "./read-limits.ts"
 import { readTar } from "./read-tar.ts"
-
-export interface SubmittedFile {
-  readonly path: string
-  /** The path as a zip file has it, in which a backslash may or may not separate folders. */
-  readonly storedPath?: string
-  readonly size: number
-  /** The modification time, in milliseconds since 1970. */
-  readonly time: number
-  /** `null` for links and special files. */
-  readonly read: (() => Buffer) | null
-  /** Set for an ordinary file that is not in an archive. */
-  readonly pathOnDisk?: Buffer
-}
+import type { SubmittedFile } from "./submitted-file.ts"
 
 /** A zip file is read into memory, since its directory is at its end. Node reads no larger file at once. */
 const maxZipBytes = 2 ** 31 - 1

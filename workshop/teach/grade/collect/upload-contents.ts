@@ -8,7 +8,8 @@ import { firstPieceOf, inMemory, onDisk } from "./file-contents.ts"
 import { enclosingFolders, withLowerCaseCourseNames } from "./project-folders.ts"
 import { recognize } from "./recognize.ts"
 import { addToTotal, LimitExceeded } from "./read-limits.ts"
-import { openArchive, whyPathIsUnusable, type SubmittedFile } from "./unpack.ts"
+import type { SubmittedFile } from "./submitted-file.ts"
+import { openArchive, whyPathIsUnusable } from "./unpack.ts"
 import {
   isStudentsFile,
   machineFaults,
