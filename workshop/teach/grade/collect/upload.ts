@@ -10,7 +10,8 @@ import { memoize } from "../../../lib/memoize.ts"
 import { courseRoot } from "../../../lib/roots.ts"
 import { formatSome, messageOf, oneLine } from "../../../lib/text/style.ts"
 import { isWanted } from "../../../test-runner/sandbox/graded-files.ts"
-import { listFolder, type SubmittedFile } from "./unpack.ts"
+import type { SubmittedFile } from "./submitted-file.ts"
+import { listFolder } from "./unpack.ts"
 
 /** Something in an upload that we cannot read or place. It could hide work that deserves points. */
 export interface Unreadable {
@@ -64,8 +65,8 @@ export function listUpload(place: string): Upload {
       // On a shared machine, it is the student who sets a file's permissions.
       if (stat.isFile()) accessSync(pathOnDisk, constants.R_OK)
 
-      const read = stat.isFile() ? () => readFileSync(pathOnDisk) : null
-      files.push({ path, size: stat.size, time: stat.mtimeMs, read })
+      const contents = stat.isFile() ? { read: () => readFileSync(pathOnDisk), pathOnDisk } : { read: null }
+      files.push({ path, size: stat.size, time: stat.mtimeMs, ...contents })
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
 
