@@ -164,6 +164,7 @@ const forStudents: Sidebar = {
         page("A map from the paper", "docs/reference/paper.md"),
         page("What a pass means", "docs/reference/what-a-pass-means.md"),
         page("Measurements", "docs/reference/measurements.md"),
+        page("Limits", "docs/reference/limits.md"),
         page("Running a cluster", "docs/reference/operating.md"),
         page("The projects' files", "projects/README.md"),
         aside("The reference solutions", "solutions/README.md"),

@@ -44,11 +44,16 @@ export function encodeLine({ currentTerm, votedFor, from, entries }: Change): Bu
  * neither.
  */
 export function decodeLines(bytes: Buffer): { readonly lines: readonly Line[]; readonly length: number } {
-  const length = bytes.lastIndexOf("\n") + 1
-  const all = bytes.toString("utf8", 0, length)
+  const lines: Line[] = []
+  let length = 0
 
-  const texts = all.split("\n").slice(0, -1)
-  const lines = texts.map((text, i) => ({ number: i + 1, text, change: parseChange(text) }))
+  // Each line is decoded by itself, because a whole journal can be longer than a string may be.
+  for (let end = bytes.indexOf("\n"); end !== -1; end = bytes.indexOf("\n", length)) {
+    const text = bytes.toString("utf8", length, end)
+    lines.push({ number: lines.length + 1, text, change: parseChange(text) })
+    length = end + 1
+  }
+
   return { lines, length }
 }
 
