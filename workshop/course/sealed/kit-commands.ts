@@ -15,7 +15,6 @@ export function needsSuites(commandLine: string): boolean {
 /** The reference solutions that a command may need, however much the student has written. */
 function referencesFor(commandLine: string): readonly Stage[] {
   if (commandLine.startsWith("npx workshop cli")) return [kvServerStage]
-  if (/^npx workshop hunt 7\b|--subject theirs/.test(commandLine)) return stagesOfWholeRaft
   if (/--(subject|on) reference/.test(commandLine)) return stages
 
   // The reference fuzzer and simulator are sealed with the suites. A kit without them builds both from the solutions.
@@ -29,5 +28,10 @@ function referencesFor(commandLine: string): readonly Stage[] {
 /** Whether this copy of the course has all that a command may need. The full repository always does. */
 export function isAvailable(commandLine: string): boolean {
   if (kit?.suites === false && needsSuites(commandLine)) return false
+
+  // The other team's Raft is source code to read, so it can't be sealed. It comes with the solutions.
+  const needsTheirRaft = /^npx workshop hunt 7\b|--subject theirs/.test(commandLine)
+  if (needsTheirRaft) return stagesOfWholeRaft.every(({ n }) => kit === undefined || kit.released.includes(n))
+
   return referencesFor(commandLine).every(hasReference)
 }

@@ -21,7 +21,7 @@ export interface SimulationSetup {
    */
   readonly isProgram: boolean
   /**
-   * Whether the cluster starts in an edge-case state (see `loader/edge-case-clusters.ts`). Then only safety is judged,
+   * Whether the cluster starts in an edge-case state (see `wrappers/edge-case-clusters.ts`). Then only safety is judged,
    * since such a cluster may lack a quorum, need a snapshot, or take long to catch up.
    */
   readonly isEdgeCase?: boolean

@@ -23,7 +23,7 @@ export function addSeeCommands(program: Command): void {
       "watch your own Raft cluster in the browser, or a counterexample or a failing test, and see the reason for each step",
     )
     .argument("[scene]", "a scene file or name, a test of projects 5 to 7 (6a.8), or traffic-light for project 2")
-    .addOption(subjectOption())
+    .addOption(subjectOption("whose code to use: mine, reference, theirs, or a folder that contains projects/"))
     .addOption(onOption("which version of the earlier projects to use with your project 7"))
     .option("--bug <id>", "use the reference Raft with this planted bug instead, such as vote-twice or read-no-quorum")
     .option("--seed <seed>", "with a test: run its random schedules with only this seed", integer(0))
