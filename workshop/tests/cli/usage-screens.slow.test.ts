@@ -30,7 +30,7 @@ test.each([
   "exhaust --servers 9",
   "hunt D",
   "lab --subject mien",
-  "simulate --subject theirs",
+  "simulate --subject nobody",
   "simulate --on theirs",
   "search --bug vote-not-saved --tools mine",
   "search --bug ticket-a",
