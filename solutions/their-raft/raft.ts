@@ -2,24 +2,26 @@
 //
 // The team has a feature for each role. Not everything that differs from your Raft is wrong.
 
-import { compose, isMessage, others } from "#03-planning"
-import type {
-  AppendEntries,
-  AppendEntriesResponse,
-  Change,
-  Effect,
-  ElectionTimeout,
-  Feature,
-  HeartbeatTimeout,
-  Index,
-  Message,
-  Propose,
-  RaftEvent,
-  RaftNode,
-  RequestVote,
-  RequestVoteResponse,
-  ServerId,
-  Step,
+import {
+  compose,
+  isMessage,
+  others,
+  type AppendEntries,
+  type AppendEntriesResponse,
+  type Change,
+  type Effect,
+  type ElectionTimeout,
+  type Feature,
+  type HeartbeatTimeout,
+  type Index,
+  type Message,
+  type Propose,
+  type RaftEvent,
+  type RaftNode,
+  type RequestVote,
+  type RequestVoteResponse,
+  type ServerId,
+  type Step,
 } from "#03-planning"
 import { appendEntries, appendNewCommand, entriesFrom, lastIndex, lastTerm, termAt } from "#04-the-log"
 

@@ -5,7 +5,9 @@
 import { courseFolder, join, relative, sep } from "#host/files"
 import { workFolderOf } from "./work-folder.js"
 
-/** Has `workshop/`, `tests/`, `solutions/` and `docs/`. If it has a `projects/` of its own, that is not the student's. */
+/**
+ * Has `workshop/`, `tests/`, `solutions/` and `docs/`. If it has a `projects/` of its own, that is not the student's.
+ */
 export const courseRoot: string = courseFolder
 
 /** Has the student's `projects/`, and everything that a command writes. */

@@ -1,6 +1,6 @@
 /**
- * Formats the lines about tickets and challenges, for the overview and for a suite that passes. A challenge is a level of the game
- * that concludes a project or a chapter.
+ * Formats the lines about tickets and challenges, for the overview and for a suite that passes. A challenge is a level
+ * of the game that concludes a project or a chapter.
  */
 import { groupOf } from "../../course/required.ts"
 import { isAvailable } from "../../course/sealed/kit-commands.ts"

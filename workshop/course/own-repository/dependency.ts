@@ -50,8 +50,9 @@ export const isTarball = (address: string): boolean => /\.(tgz|tar\.gz)$/.test(a
 export function homeOfCourse(): string | undefined {
   const typed = tryGit(workRoot, ["config", "--local", addressSetting])
   if (typed !== undefined) return typed
-  if (!isOwnRepository)
+  if (!isOwnRepository) {
     return exists(join(workRoot, ".git")) ? tryGit(workRoot, ["remote", "get-url", "origin"]) : undefined
+  }
 
   const address = courseInstalledIn(workRoot)?.address
   return address?.startsWith("git") ? gitAddressOf(address) : undefined

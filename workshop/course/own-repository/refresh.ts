@@ -1,6 +1,6 @@
 /**
- * Copies the installed course's files into a student's own repository. npm has deleted the previous course by then, so a
- * record keeps the hash of each file as it was last shipped. A file that differs from that has the student's changes.
+ * Copies the installed course's files into a student's own repository. npm has deleted the previous course by then, so
+ * a record keeps the hash of each file as it was last shipped. A file that differs from that has the student's changes.
  */
 import { rmSync } from "node:fs"
 import * as z from "zod"

@@ -32,8 +32,9 @@ export const sourceWithRaft = (raftFile: string) => ({ ...referenceSource, sourc
  */
 export function findCode(name: string, last: Stage, on: CodeOwner | undefined): CodeSource {
   if (name === theirRaft.subject) {
-    if (!exists(absolutePath(theirRaft.copy)))
+    if (!exists(absolutePath(theirRaft.copy))) {
       throw new UsageError(`${theirRaft.copy} is missing. Run: npx workshop hunt 7`)
+    }
     return sourceWithRaft(theirRaft.copy)
   }
 

@@ -21,8 +21,8 @@ export interface SimulationSetup {
    */
   readonly isProgram: boolean
   /**
-   * Whether the cluster starts in an edge-case state (see `wrappers/edge-case-clusters.ts`). Then only safety is judged,
-   * since such a cluster may lack a quorum, need a snapshot, or take long to catch up.
+   * Whether the cluster starts in an edge-case state (see `wrappers/edge-case-clusters.ts`). Then only safety is
+   * judged, since such a cluster may lack a quorum, need a snapshot, or take long to catch up.
    */
   readonly isEdgeCase?: boolean
   /** The properties to check, if they are not project 8's. */

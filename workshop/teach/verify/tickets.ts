@@ -1,4 +1,6 @@
-/** Checks that each ticket that ends a project can be won, and that an untouched or a trivial answer does not win it. */
+/**
+ * Checks that each ticket that ends a project can be won, and that an untouched or a trivial answer does not win it.
+ */
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Always } from "../../../projects/08-testing/contract.ts"
 import type { Stage } from "../../course/stages.ts"

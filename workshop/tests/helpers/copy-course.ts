@@ -1,4 +1,6 @@
-/** Copies the course for tests. This file imports none of the tools, so it can run before they fix their `courseRoot`. */
+/**
+ * Copies the course for tests. This file imports none of the tools, so it can run before they fix their `courseRoot`.
+ */
 import { cpSync, symlinkSync } from "node:fs"
 import { join, relative, sep } from "node:path"
 

@@ -1,6 +1,6 @@
 /**
- * Runs before the slow tests, and makes the tools' `courseRoot` a copy of the repository that has the skeletons. So no test
- * depends on a student's work or can change it, and a test can play a student without starting a process.
+ * Runs before the slow tests, and makes the tools' `courseRoot` a copy of the repository that has the skeletons. So no
+ * test depends on a student's work or can change it, and a test can play a student without starting a process.
  */
 import { mkdtempSync } from "node:fs"
 import { join } from "node:path"

@@ -16,8 +16,9 @@ import { Workspace } from "./workspace.ts"
  */
 export class Student extends Workspace {
   constructor() {
-    if (courseRoot === checkout)
+    if (courseRoot === checkout) {
       throw new Error("a Student would overwrite projects/ here: name the file *.slow.test.ts")
+    }
     super(courseRoot)
 
     afterEach(() => {

@@ -131,8 +131,9 @@ function formatSuggestions(current: Stage | undefined): readonly string[] {
 
   suggest("Read it in your browser:", cyan("npx workshop book"))
   if (hasStartedNothing()) {
-    if (!kit && !isOwnRepository)
+    if (!kit && !isOwnRepository) {
       suggest("Studying on your own?", `${cyan("npx workshop init ../my-raft")} ${dim("makes your own repository")}`)
+    }
     suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
     suggest("Using a coding assistant?", `${cyan("npx workshop tutor")} ${dim("asks it to teach, not to solve")}`)
   }

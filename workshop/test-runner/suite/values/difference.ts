@@ -7,7 +7,6 @@ import { firstDifference, withoutExactWrappers } from "./compare.ts"
 import { formatBytes, showOnOneLine, showWithShortStrings } from "./show.ts"
 import { withoutBuckets } from "./tables.ts"
 import { strictFields } from "../../../course/contract-fields.ts"
-import { shownPath } from "../../../lib/roots.ts"
 
 /**
  * The longest texts that are shown unabridged, in characters. A `whole` value must fit in two lines of a report, and a

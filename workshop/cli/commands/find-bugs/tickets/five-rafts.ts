@@ -64,8 +64,9 @@ async function loadOwnFuzzer(): Promise<Fuzzer> {
   const testing = await loadTesting(chooseTools(testingStage, "mine", undefined).source)
 
   const ours = fallbacksFor(testing).find(({ name }) => name === "search" || name === "properties")
-  if (ours)
+  if (ours) {
     throw new UnfinishedWork(`this ticket is for your own fuzzer, so first finish \`${ours.name}\` in project 8`)
+  }
   return testing
 }
 

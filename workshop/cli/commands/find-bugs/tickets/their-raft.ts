@@ -38,11 +38,12 @@ export async function huntTheirRaft(options: TicketOptions): Promise<boolean> {
 
   const { theirMistakes } = await loadSecrets()
   const next = reports.find(({ name }) => open[name] !== undefined)
-  if (!next)
+  if (!next) {
     return printWin(
       theirRaftTicket,
       reports.map(({ name }) => theirMistakes[name].cause),
     )
+  }
 
   const why = `correct ${theirRaft.copy}. Our tools run it with --subject ${theirRaft.subject}.`
   return printOpen(theirRaftTicket, why, { name: next.name, hints: theirMistakes[next.name].hints }, options)

@@ -79,8 +79,9 @@ function conclude(
     return printOpen(writeCostTicket, why, { name: next, hints: slowCluster[next].hints }, options)
   }
 
-  if (excess)
+  if (excess) {
     return printOpen(writeCostTicket, "now take their mistakes out of your code again.", ownGap(excess), options)
+  }
   return printWin(writeCostTicket, [slowCluster.entries.cause, slowCluster.saves.cause])
 }
 
