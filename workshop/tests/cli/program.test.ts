@@ -8,10 +8,10 @@ import { commandProblems } from "../docs/commands.ts"
 import { exitCodes, expectExit, expectSuccess, runInProcess } from "../helpers/run-here.ts"
 import { edition } from "../../bin/main.ts"
 
-test("--help has every command, in four groups, on 42 lines of 80 columns", async () => {
+test("--help has every command, in four groups, on 43 lines of 80 columns", async () => {
   const { out } = await runInProcess("--help")
 
-  expect(out).toMatch(/^(.{0,80}\n){1,42}$/)
+  expect(out).toMatch(/^(.{0,80}\n){1,43}$/)
 
   const headings = out.match(/^\S+$/gm)
   expect(headings).toEqual(["Learn", "See", "Break", "Teach"])

@@ -16,11 +16,13 @@ function commandsInLessons(): readonly string[] {
   })
 }
 
-test("in the lessons, only the commands that start real servers need a terminal", () => {
+test("in the lessons, only real servers and the ticket need a terminal", () => {
   const forTerminal = commandsInLessons().filter((command) => parseCommand(command) === undefined)
 
   expect(forTerminal.length).toBeGreaterThan(0)
-  expect(forTerminal.filter((command) => !/^npx workshop (run \d --id|cluster$|cli )/.test(command))).toEqual([])
+  expect(forTerminal.filter((command) => !/^npx workshop (run \d --id|cluster$|cli |hunt 7$)/.test(command))).toEqual(
+    [],
+  )
 })
 
 test.each([
