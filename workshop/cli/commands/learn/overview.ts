@@ -131,11 +131,14 @@ function formatSuggestions(current: Stage | undefined): readonly string[] {
 
   suggest("Read it in your browser:", cyan("npx workshop book"))
   if (hasStartedNothing()) {
-    if (!kit && !isOwnRepository) {
+    suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
+
+    // The tutor belongs in the repository that the student will work in.
+    if (kit || isOwnRepository) {
+      suggest("Using a coding assistant?", `${cyan("npx workshop tutor")} ${dim("asks it to teach, not to solve")}`)
+    } else {
       suggest("Studying on your own?", `${cyan("npx workshop init ../my-raft")} ${dim("makes your own repository")}`)
     }
-    suggest("New to Raft?", `${cyan("docs/learn/introduction.md")} ${dim("takes twenty minutes")}`)
-    suggest("Using a coding assistant?", `${cyan("npx workshop tutor")} ${dim("asks it to teach, not to solve")}`)
   }
   if (canSkipWarmUp(current)) suggest("Want to skip the warm-up?", cyan("npx workshop start 4"))
 

@@ -59,7 +59,7 @@ test("`loadedBy` lists every helper of a suite that can load a Raft or read a fi
   const all = new Set(stages.flatMap((stage) => [...inputsOfSuite(stage).keys()]))
 
   const canLoad = (path: string): boolean =>
-    importsOf(path).files.some((file) => /\/(loader|load-mutants|root)\.ts$/.test(file))
+    importsOf(path).files.some((file) => /\/(loader|load-mutants|roots)\.ts$/.test(file))
   const helpers = [...all].filter((path) => !runner.includes(path) && !path.startsWith("workshop/test-runner/"))
 
   // These need the root only to say where servers run and keep their data.

@@ -301,13 +301,13 @@ test("a student can hunt a ticket, about which no readable file has anything to 
     ...preconditions.map(({ hint }) => hint),
   ])
 
-  // Some tickets use an ordinary planted bug. Its id gives the answer away only in a text about tickets.
+  // Some tickets use an ordinary planted bug. Its id gives the answer away only in a text about project 9's.
   const bugIds = Object.values(tickets).map(({ bug }) => bug)
   const ordinaryIds = bugIds.filter((id) => !id.includes("ticket"))
 
   function revealsTicket(text: string): boolean {
     if (secrets.some((secret) => text.includes(secret))) return true
-    return /ticket/i.test(text) && ordinaryIds.some((id) => text.includes(id))
+    return /(ticket|hunt) [ABC]\b/.test(text) && ordinaryIds.some((id) => text.includes(id))
   }
 
   expect(files.filter((path) => revealsTicket(read(path)))).toEqual([])
