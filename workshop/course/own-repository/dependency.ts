@@ -2,10 +2,12 @@
  * Decides how a repository depends on the course: by an address that any machine can reach, or else by a tarball that
  * the repository keeps.
  */
+import { copyFileSync, mkdirSync } from "node:fs"
+import { dirname } from "node:path"
 import { exists, isFile, join, readBytes, readText, sha256, writeFile } from "#host/files"
 import { makeTempFolder } from "#host/temp-folders"
 import * as z from "zod"
-import { readFiles, writeFiles } from "../../lib/files.ts"
+import { writeFiles } from "../../lib/files.ts"
 import { git, reasonOf, tryGit } from "../../lib/git.ts"
 import { courseRoot, isOwnRepository, workRoot } from "../../lib/roots.ts"
 import { UsageError } from "../../lib/usage-error.ts"
@@ -98,7 +100,13 @@ function withoutWork(): string {
   const inFolders = unignoredFilesIn(places.filter((place) => !files.includes(place)))
 
   const copy = makeTempFolder("course")
-  writeFiles(copy, [...readFiles([...files, ...inFolders]), ...originalProjects()])
+  // The files keep their modes, or `update` would take the same course, packed from git, for a newer one.
+  for (const path of [...files, ...inFolders]) {
+    mkdirSync(dirname(join(copy, path)), { recursive: true })
+    copyFileSync(join(courseRoot, path), join(copy, path))
+  }
+
+  writeFiles(copy, originalProjects())
   return copy
 }
 

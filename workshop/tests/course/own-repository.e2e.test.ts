@@ -128,6 +128,7 @@ describe("a repository that is made from a clone", () => {
   test("takes a newer course, keeps what the student has changed, and notices files that do not fit", async () => {
     await mine.expectUsageError("update", "ADDRESS")
     await mine.expectFailure("update missing.tgz", "missing.tgz")
+    await mine.expectSuccess(`update ${clone.path}`, "Nothing new")
     commitAll(mine)
 
     for (const path of [hints, logFile, "docs/learn/lab.md", "workshop/languages/bridge.ts"]) {

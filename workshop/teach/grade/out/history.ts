@@ -33,7 +33,9 @@ export function describeOrigin(submission: Submission, { settings, pathOfUpload 
   if (students.length > 1) sentences.push(`It is the work of ${formatList(students.map(formatPerson))}.`)
   if (trusted.includes(id)) sentences.push("It is trusted, and runs outside the sandbox.")
 
-  if (files.length > 0) sentences.push(`It came with these files of the student's own: ${files.join(", ")}.`)
+  // A kit has files that a clone lacks, so these need not be the student's work.
+  if (files.length > 0)
+    sentences.push(`Its files, without those that are as in this clone's projects/: ${files.join(", ")}.`)
 
   const upload = pathOfUpload(entry)
   if (upload !== undefined) sentences.push(`As it came: ${upload}`)
