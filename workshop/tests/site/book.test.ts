@@ -249,15 +249,16 @@ browserTest("the terminal and the game tell somebody who has started nothing whe
 const overflowScript =
   "Math.max(...[...document.querySelectorAll('pre')].map((pre) => pre.scrollWidth - pre.clientWidth))"
 
-browserTest("in project 7's lesson, the code fits its column, and an answer plays by itself", async () => {
+browserTest("a lesson's code fits its column, and an answer plays by itself", async () => {
   const page = await visit("projects/07-leader-election/", { viewport: laptop, reducedMotion: "no-preference" })
   expect(await page.evaluate(overflowScript)).toBe(0)
 
   await page.setViewportSize(phone)
+  await page.goto(addressOf("projects/05-log-replication/"))
   const answer = page.locator("details:has(.player)")
   await answer.locator("summary").click()
   await answer.locator(".player").scrollIntoViewIfNeeded()
-  await answer.getByRole("img", { name: "but refuses" }).waitFor()
+  await answer.getByRole("img", { name: "matchIndex jumps to 4" }).waitFor()
 })
 
 browserTest(
