@@ -34,8 +34,9 @@ export function describeOrigin(submission: Submission, { settings, pathOfUpload 
   if (trusted.includes(id)) sentences.push("It is trusted, and runs outside the sandbox.")
 
   // A kit has files that a clone lacks, so these need not be the student's work.
-  if (files.length > 0)
+  if (files.length > 0) {
     sentences.push(`Its files, without those that are as in this clone's projects/: ${files.join(", ")}.`)
+  }
 
   const upload = pathOfUpload(entry)
   if (upload !== undefined) sentences.push(`As it came: ${upload}`)
