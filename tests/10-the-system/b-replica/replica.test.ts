@@ -8,7 +8,7 @@
 import { test, exactly, group, assertMatches, assertEqual, show } from "#suite"
 import type { RaftNode } from "../../../projects/03-planning/contract.ts"
 import type { Output } from "../../../projects/10-the-system/contract.ts"
-import { leader, logOf, sent, sentOfType, server } from "../../support/raft/build.ts"
+import { compacted, leader, logOf, sent, sentOfType, server } from "../../support/raft/build.ts"
 import {
   appendEntriesFrom,
   electionTimeout,
@@ -227,6 +227,26 @@ group("10b", "The replica", () => {
     n1 = startCandidate({ currentTerm: 5 })
     n1.handle(appendEntriesFrom("n2"))
     n1.assertNotSaved()
+
+    // A real server hands over only the end of a long log, in which an index is not a position in `entries`.
+    const long = {
+      currentTerm: 5,
+      log: compacted({ index: 2_000, term: 4 }, 4),
+      commitIndex: 2_000,
+      lastApplied: 2_000,
+    }
+    n1 = startLeader(long)
+    n1.handle(request("a", "INCR n"))
+    n1.assertSavedFirst()
+    n1.handle(heartbeatTimeout)
+    n1.assertNotSaved()
+
+    // A follower's last entry in such a log is replaced, and then the log grows.
+    n1 = startFollower(long)
+    n1.handle(appendEntriesFrom("n2", { prevLogIndex: 2_000, prevLogTerm: 4, requests: ["INCR n"] }))
+    n1.assertSavedFirst()
+    n1.handle(appendEntriesFrom("n2", { prevLogIndex: 2_001, prevLogTerm: 5, requests: ["INCR n"] }))
+    n1.assertSavedFirst()
   })
 
   test("10b.10", "a non-leader replies MOVED with the leader's client address", { rules: [9] }, () => {
