@@ -196,6 +196,7 @@ browserTest("the code has room, and the panes can be resized and folded, and sta
   expect(await codeBox()).toEqual(arranged)
 
   await editor.write(`      // ${"word ".repeat(40)}\n`)
+  await page.locator(".cm-line span", { hasText: "word word" }).waitFor() // highlighting may come after the text
   const [first = 0, second] = await page.evaluate<number[]>(
     "[...document.querySelector('.cm-line span').getClientRects()].map(({ left }) => left).filter((left) => left < 600)",
   )
