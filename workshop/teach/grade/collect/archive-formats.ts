@@ -22,3 +22,8 @@ export function formatsOf(bytes: Buffer): readonly string[] {
 export const startsLikeArchive = (bytes: Buffer): boolean => formatsOf(bytes).length > 0
 
 export const damaged = "it is damaged or incomplete"
+
+/** The libraries' own messages, such as "invalid distance code", would mean nothing to a student. */
+export function failAsDamaged(cause: unknown): never {
+  throw new Error(damaged, { cause })
+}

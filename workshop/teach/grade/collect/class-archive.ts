@@ -2,7 +2,7 @@
  * Unpacks an archive with a whole class's work. Students choose the names of their files, so some of those cannot be
  * written. That must cost their classmates nothing, and must not go unnoticed either.
  */
-import { existsSync } from "node:fs"
+import { appendFileSync, existsSync } from "node:fs"
 import { join, sep } from "node:path"
 import { writeFile } from "#host/files"
 import { hasCode, hashOf } from "../../../lib/files.ts"
@@ -39,7 +39,7 @@ export function unpackInto(folder: string, archive: string, beginsFileName: Name
 
   // An empty file takes the place of each, so that a student is found even if this was all that they handed in.
   for (const { path } of leftOut) {
-    if (!existsSync(path)) tryToWrite(path, Buffer.alloc(0))
+    if (!existsSync(path)) tryToWrite(path, [])
   }
 
   return leftOut
@@ -58,7 +58,7 @@ export function whatIsLeftOutOf(places: readonly string[], leftOut: readonly Lef
 }
 
 /** @returns why the file is left out, if it is */
-function unpackFile(folder: string, { path, size, read }: SubmittedFile): string | undefined {
+function unpackFile(folder: string, { path, size, read, pieces }: SubmittedFile): string | undefined {
   if (read === null) return undefined // a link is never followed, wherever it is
 
   const unusable = whyPathIsUnusable(path)
@@ -68,14 +68,15 @@ function unpackFile(folder: string, { path, size, read }: SubmittedFile): string
   const segments = path.split("/")
   if (segments.includes("..")) return "its path leads out of its folder"
 
-  const isWritten = tryToWrite(join(folder, ...segments.map(shortenName)), read())
+  const isWritten = tryToWrite(join(folder, ...segments.map(shortenName)), pieces?.() ?? [read()])
   return isWritten ? undefined : "the grading machine does not allow its path"
 }
 
 /** @returns false if the file system refuses the path */
-function tryToWrite(path: string, bytes: Buffer): boolean {
+function tryToWrite(path: string, pieces: Iterable<Buffer>): boolean {
   try {
-    writeFile(path, bytes)
+    writeFile(path, "")
+    for (const piece of pieces) appendFileSync(path, piece)
     return true
   } catch (error) {
     if (!hasCode(error, badPathCodes)) throw error

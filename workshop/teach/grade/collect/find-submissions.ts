@@ -17,12 +17,13 @@ import { canvasName, importsIn, isAnonymousName, withoutSuffix } from "./canvas-
 import { unpackInto, whatIsLeftOutOf, type LeftOut } from "./class-archive.ts"
 import { withClonesFetched } from "./clones.ts"
 import { onDisk } from "./file-contents.ts"
+import { listFolder } from "./file-names.ts"
 import { exportMetadata, findInExport } from "./gradescope.ts"
 import { originOf } from "./git-origin.ts"
 import { formatAuthors, type FoundWork, type IsStudent, type Source } from "./source.ts"
 import { recognize } from "./recognize.ts"
 import { LimitExceeded } from "./read-limits.ts"
-import { badPathCodes, openArchive, listFolder } from "./unpack.ts"
+import { badPathCodes, openArchive } from "./unpack.ts"
 import { listUpload, machineFaults, maxKeptBytes } from "./upload.ts"
 
 interface FindOptions {

@@ -1,7 +1,8 @@
 /** Reads a tar file piece by piece, so that the files that we skip, such as `node_modules`, take no memory. */
 import { Gunzip } from "minizlib"
 import { Parser } from "tar"
-import { damaged, formatsOf, tarBlockBytes } from "./archive-formats.ts"
+import { damaged, failAsDamaged, formatsOf, tarBlockBytes } from "./archive-formats.ts"
+import { decompress } from "./decompress.ts"
 import { addToTotal, type UnpackTotals } from "./read-limits.ts"
 import type { SubmittedFile } from "./submitted-file.ts"
 
@@ -56,29 +57,8 @@ export function readTar(
 
 const notAnArchive = "it is neither a zip file nor a tar file"
 
-function failAsDamaged(cause: unknown): never {
-  throw new Error(damaged, { cause })
-}
-
-/** Node's own zlib decompresses piece by piece only asynchronously. */
-function* gunzip(stored: Iterable<Buffer>, unpacked: UnpackTotals): Generator<Buffer> {
-  const ready: Buffer[] = []
+function gunzip(stored: Iterable<Buffer>, unpacked: UnpackTotals): Iterable<Buffer> {
   const stream = new Gunzip({})
-  stream.on("error", failAsDamaged)
-  stream.on("data", (piece) => {
-    addToTotal(unpacked, 0, piece.length)
-    ready.push(piece)
-  })
-
-  try {
-    for (const piece of stored) {
-      stream.write(piece)
-      yield* ready.splice(0)
-    }
-
-    stream.end()
-    yield* ready.splice(0)
-  } finally {
-    stream.close()
-  }
+  stream.on("data", (piece) => addToTotal(unpacked, 0, piece.length))
+  return decompress(stream, stored)
 }

@@ -8,6 +8,8 @@ export interface SubmittedFile {
   readonly time: number
   /** `null` for links and special files. */
   readonly read: (() => Buffer) | null
+  /** Set for an ordinary file in a zip file. It gives the same bytes as `read`, without holding them all at once. */
+  readonly pieces?: () => Iterable<Buffer>
   /** Set for an ordinary file that is not in an archive. */
   readonly pathOnDisk?: Buffer
 }

@@ -1,10 +1,10 @@
 /** Opens the archives in an upload, and looks at each file once, within limits and without trusting its contents. */
 import { posix } from "node:path"
-import { hasCode, hashOf } from "../../../lib/files.ts"
+import { hasCode } from "../../../lib/files.ts"
 import { messageOf } from "../../../lib/text/style.ts"
 import { limits } from "../../../test-runner/sandbox/graded-files.ts"
 import { isArchive, startsLikeArchive } from "./archive-formats.ts"
-import { firstPieceOf, inMemory, onDisk } from "./file-contents.ts"
+import { digestOf, inMemory, onDisk } from "./file-contents.ts"
 import { enclosingFolders, withLowerCaseCourseNames } from "./project-folders.ts"
 import { recognize } from "./recognize.ts"
 import { addToTotal, LimitExceeded } from "./read-limits.ts"
@@ -76,7 +76,7 @@ export function openUpload(upload: Upload): UploadContents {
         contents = isArchive(path) && file.pathOnDisk ? onDisk(file.pathOnDisk) : inMemory(file.read())
       }
 
-      if (!isArchive(path) && !startsLikeArchive(firstPieceOf(contents))) {
+      if (!isArchive(path) && !startsLikeArchive(contents.read())) {
         const bytes = contents.read()
         if (isUnknownBinary(file.path, bytes)) throw new Error("it is not text in UTF-8, a zip file or a tar file")
 
@@ -93,7 +93,7 @@ export function openUpload(upload: Upload): UploadContents {
       if (hasCode(error, machineFaults)) throw error
 
       const why = error instanceof LimitExceeded ? `${error.message}; ${whatToDo}` : messageOf(error)
-      unreadable.push({ reason: `${path} cannot be read (${why})`, evidence: hashOf(contents.read()) })
+      unreadable.push({ reason: `${path} cannot be read (${why})`, evidence: digestOf(contents) })
     }
   }
 

@@ -10,8 +10,8 @@ import { memoize } from "../../../lib/memoize.ts"
 import { courseRoot } from "../../../lib/roots.ts"
 import { formatSome, messageOf, oneLine } from "../../../lib/text/style.ts"
 import { isWanted } from "../../../test-runner/sandbox/graded-files.ts"
+import { listFolder } from "./file-names.ts"
 import type { SubmittedFile } from "./submitted-file.ts"
-import { listFolder } from "./unpack.ts"
 
 /** Something in an upload that we cannot read or place. It could hide work that deserves points. */
 export interface Unreadable {

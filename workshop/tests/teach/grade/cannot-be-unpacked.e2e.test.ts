@@ -1,5 +1,5 @@
 /** Tests that an upload which cannot be unpacked is reported under its student's name, and holds up nobody else. */
-import { truncateSync } from "node:fs"
+import { appendFileSync, truncateSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
 import AdmZip from "adm-zip"
@@ -74,11 +74,17 @@ test("what a damaged gzip file unpacks to counts towards the limit, even if it c
   expect(open).toThrow(tooLarge)
 })
 
-test("a class's zip file of more than 2 GiB is refused with the limit and with advice", () => {
-  const file = join(makeFolder({ "class.zip": zip({ [`ada/${logFile}`]: "" }) }), "class.zip")
-  truncateSync(file, 2 ** 31) // the added part is a hole, which takes no space
+test("a class's zip file of more than 2 GiB is read", () => {
+  const small = zip({ [`ada/${logFile}`]: "" })
+  const directory = small.subarray(small.indexOf("PK\x01\x02"))
+  const file = join(makeFolder({ "class.zip": small.subarray(0, -directory.length) }), "class.zip")
 
-  expect(() => findSubmissions(file)).toThrow("the limit for a zip file is 2 GiB. Unpack it yourself")
+  const directoryStart = 2 ** 31
+  truncateSync(file, directoryStart) // the added part is a hole, which takes no space
+  directory.writeUInt32LE(directoryStart, directory.length - 6)
+  appendFileSync(file, directory)
+
+  expect(findSubmissions(file).work.map(formatAuthors)).toEqual(["ada"])
 })
 
 test.each([

@@ -55,8 +55,8 @@ test("Windows archives can be read; damaged files are skipped and reported", () 
   const packed = zip({ [index]: "fine", "projects/04-the-log/log.ts": "damaged" }).toString("latin1")
   const bytes = Buffer.from(packed.replaceAll("projects/04-the-log/", "projects\\04-the-log\\"), "latin1")
 
-  // In a file's header, the checksum is 16 bytes before the name.
-  const checksumOffset = bytes.indexOf("projects\\04-the-log\\log.ts") - 16
+  // In the directory, a file's checksum is 30 bytes before the name.
+  const checksumOffset = bytes.lastIndexOf("projects\\04-the-log\\log.ts") - 30
   bytes.writeUInt32LE(1, checksumOffset)
 
   const { texts, unreadable } = collectFrom(makeFolder({ "work.zip": bytes }))
