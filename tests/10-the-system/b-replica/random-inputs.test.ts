@@ -5,6 +5,7 @@
 import { test, forSeeds, group, assertEqual } from "#suite"
 import type { Message, RaftNode, ServerId } from "../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica, Request } from "../../../projects/10-the-system/contract.ts"
+import { LogWindow } from "../../../projects/10-the-system/given/log-window.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { sent, sentOfType, server, servers, logOf } from "../../support/raft/build.ts"
 import { formatNode } from "../../support/raft/format.ts"
@@ -21,13 +22,21 @@ import {
 } from "../../support/inputs.ts"
 import { addresses, once, open, plain } from "../../support/store/requests.ts"
 import { project, sampledProject } from "../support/project.ts"
-import { formatInput, ModelledReplica, repliesIn, assertSavedIfChanged, serviceOf } from "../support/replica/model.ts"
+import {
+  entriesBetween,
+  formatInput,
+  ModelledReplica,
+  repliesIn,
+  assertSavedIfChanged,
+  serviceOf,
+} from "../support/replica/model.ts"
 import { type TestInput, completeInput, startLeader } from "../support/replica/replicas.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {
   const rules = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
   test("10b.16", "in random runs, every input has the outputs that the rules require", { rules }, () => {
     assertRunsMatchModel({ firstSeed: 1, count: 12, hasSessions: false })
+    assertRunsMatchModel({ firstSeed: 21, count: 4, hasSessions: false, isCompacted: true })
   })
 
   // This is a separate test because sessions are added only in step 4 of the spec.
@@ -37,6 +46,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
     { rules: [4, 5, 6, 18, 19] },
     () => {
       assertRunsMatchModel({ firstSeed: 13, count: 4, hasSessions: true })
+      assertRunsMatchModel({ firstSeed: 25, count: 2, hasSessions: true, isCompacted: true })
     },
   )
 
@@ -57,6 +67,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
         }
 
         const together = batch.assertSameTogether()
+        batch.assertSameOnCompactedLog()
         replicas.set(before.node.id, together.replica)
         run.execute(together.outputs)
       }
@@ -127,6 +138,7 @@ group("10b", "The replica", { timeFactor: 5 }, () => {
             if (canArrive(input, batch.replica.node)) batch.add(input)
           }
           batch.assertSameTogether()
+          batch.assertSameOnCompactedLog()
         }
       }
     },
@@ -142,15 +154,17 @@ function canArrive(input: Input<string>, node: RaftNode): boolean {
   return !isUnasked && whyImpossible(node, input) === null
 }
 
-function assertRunsMatchModel({
-  firstSeed,
-  count,
-  hasSessions,
-}: {
-  firstSeed: number
-  count: number
-  hasSessions: boolean
-}): void {
+/** A real server gives the replica only the end of a long log. Without a margin, it does so for a short one too. */
+const narrowestWindow = (node: RaftNode): LogWindow => new LogWindow(node, 0)
+
+interface Runs {
+  readonly firstSeed: number
+  readonly count: number
+  readonly hasSessions: boolean
+  readonly isCompacted?: boolean
+}
+
+function assertRunsMatchModel({ firstSeed, count, hasSessions, isCompacted = false }: Runs): void {
   forSeeds({ first: firstSeed, count }, (seed) => {
     const run = new RandomRun(seed, { hasSessions })
     const models = new Map(run.ids.map((id) => [id, new ModelledReplica(server(id, { voters: run.ids }))]))
@@ -159,7 +173,10 @@ function assertRunsMatchModel({
       const model = models.get(run.nextServer())
       if (!model) continue
 
-      const outputs = model.handle(run.inputFor(model.replica))
+      const input = run.inputFor(model.replica)
+      const outputs = isCompacted
+        ? model.handleThrough(narrowestWindow(model.replica.node), input)
+        : model.handle(input)
       run.execute(outputs)
     }
   })
@@ -270,6 +287,16 @@ class Batch {
     assertSameResults(this.#before, this.inputs, together, this)
     return together
   }
+
+  assertSameOnCompactedLog(): void {
+    narrowestWindow(this.#before.node).handle(this.#before, this.inputs, (windowed) => {
+      if (windowed.node.log.base.index === 0) return { replica: windowed, outputs: [] }
+
+      const batch = new Batch(windowed)
+      for (const input of this.inputs) batch.add(input)
+      return batch.assertSameTogether()
+    })
+  }
 }
 
 function assertSameResults(
@@ -303,7 +330,7 @@ function assertSameResults(
 
   const { currentTerm, log } = together.replica.node
   for (const { term, to, prevLogIndex, entries } of sentOfType(together.outputs, "AppendEntries")) {
-    const inLog = log.entries.slice(prevLogIndex, prevLogIndex + entries.length)
+    const inLog = entriesBetween(log, prevLogIndex, prevLogIndex + entries.length)
     if (term === currentTerm) {
       assertEqual(entries, inLog, `${scenario}\nthe entries after index ${prevLogIndex} that ${to} gets`)
     }

@@ -1,7 +1,8 @@
 /** A model of the replica, which predicts the outputs and the state after each input. The random tests use it. */
 import { citing, exactly, assertTrue, lastCall, assertMatches, rethrowInStep, assertEqual } from "#suite"
-import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../../projects/03-planning/contract.ts"
+import type { Effect, Entry, Index, Log, RaftEvent, RaftNode, Term } from "../../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica } from "../../../../projects/10-the-system/contract.ts"
+import type { LogWindow } from "../../../../projects/10-the-system/given/log-window.ts"
 import type { Reaction } from "../../../support/raft/changes.ts"
 import { formatEvent, formatNode } from "../../../support/raft/format.ts"
 import { describeStep } from "../../../support/raft/trace.ts"
@@ -23,6 +24,18 @@ export class ModelledReplica {
 
   constructor(node: RaftNode) {
     this.replica = project.startReplica<string>(node)
+  }
+
+  /** Like `handle`, but the code under test gets only as much of the log as `window` gives it. */
+  handleThrough(window: LogWindow, input: Input<string>): readonly Output<string>[] {
+    const { replica, outputs } = window.handle(this.replica, [input], (windowed) => {
+      this.replica = windowed
+      const outputs = this.handle(input)
+      return { replica: this.replica, outputs }
+    })
+
+    this.replica = replica
+    return outputs
   }
 
   handle(input: Input<string>): readonly Output<string>[] {
@@ -92,7 +105,7 @@ export class ModelledReplica {
    */
   #apply(before: RaftNode, after: RaftNode): readonly Reply[] {
     const due: Reply[] = []
-    const applied = after.log.entries.slice(before.lastApplied, after.lastApplied)
+    const applied = entriesBetween(after.log, before.lastApplied, after.lastApplied)
     for (const [i, { term, command }] of applied.entries()) {
       const index = before.lastApplied + 1 + i
       const result = command === null ? null : this.#machine.apply(command)
@@ -107,6 +120,11 @@ export class ModelledReplica {
     }
     return due
   }
+}
+
+/** The entries after index `previous`, up to index `last`. */
+export function entriesBetween({ base, entries }: Log, previous: Index, last: Index): readonly Entry[] {
+  return entries.slice(previous - base.index, last - base.index)
 }
 
 /** The rules that say which clients get a reply after an input. */
