@@ -20,7 +20,7 @@ export { normalize } from "../../solutions/08-testing/optional/exhaust/normalize
 export { emptyHistory, remember } from "../../solutions/08-testing/history.ts"
 export { findInconsistency } from "../../solutions/tools/invariants/inconsistency.ts"
 export { brokenInvariant, type Stepped } from "../../solutions/tools/invariants/invariants.ts"
-export { entryAt, sameEntry } from "../../projects/08-testing/given/entries.ts"
+export { entriesBetween, entryAt, sameEntry } from "../../projects/08-testing/given/entries.ts"
 export { lastDifference, lastIndex, termAt } from "../../solutions/08-testing/log.ts"
 export { figure3, inspect, properties } from "../../solutions/08-testing/properties.ts"
 export { search, runRandomSchedule } from "../../solutions/08-testing/search.ts"

@@ -9,7 +9,7 @@ import { LogWindow } from "../../../projects/10-the-system/given/log-window.ts"
 import { Random } from "../../../workshop/lib/random.ts"
 import { sent, sentOfType, server, servers, logOf } from "../../support/raft/build.ts"
 import { formatNode } from "../../support/raft/format.ts"
-import { whyImpossible } from "../../support/reference.ts"
+import { entriesBetween, whyImpossible } from "../../support/reference.ts"
 import {
   appendEntriesFrom,
   electionTimeout,
@@ -22,14 +22,7 @@ import {
 } from "../../support/inputs.ts"
 import { addresses, once, open, plain } from "../../support/store/requests.ts"
 import { project, sampledProject } from "../support/project.ts"
-import {
-  entriesBetween,
-  formatInput,
-  ModelledReplica,
-  repliesIn,
-  assertSavedIfChanged,
-  serviceOf,
-} from "../support/replica/model.ts"
+import { formatInput, ModelledReplica, repliesIn, assertSavedIfChanged, serviceOf } from "../support/replica/model.ts"
 import { type TestInput, completeInput, startLeader } from "../support/replica/replicas.ts"
 
 group("10b", "The replica", { timeFactor: 5 }, () => {

@@ -1,12 +1,12 @@
 /** A model of the replica, which predicts the outputs and the state after each input. The random tests use it. */
 import { citing, exactly, assertTrue, lastCall, assertMatches, rethrowInStep, assertEqual } from "#suite"
-import type { Effect, Entry, Index, Log, RaftEvent, RaftNode, Term } from "../../../../projects/03-planning/contract.ts"
+import type { Effect, Index, RaftEvent, RaftNode, Term } from "../../../../projects/03-planning/contract.ts"
 import type { Handled, Input, Output, Replica } from "../../../../projects/10-the-system/contract.ts"
 import type { LogWindow } from "../../../../projects/10-the-system/given/log-window.ts"
 import type { Reaction } from "../../../support/raft/changes.ts"
 import { formatEvent, formatNode } from "../../../support/raft/format.ts"
 import { describeStep } from "../../../support/raft/trace.ts"
-import { figure2, findBreach, lastIndex } from "../../../support/reference.ts"
+import { entriesBetween, figure2, findBreach, lastIndex } from "../../../support/reference.ts"
 import { stateOf } from "../../../support/replica/driver.ts"
 import { jsonOf } from "../../../support/inputs.ts"
 import { type Reply, errorWith, formatReply, movedTo } from "../../../support/replica/replies.ts"
@@ -120,11 +120,6 @@ export class ModelledReplica {
     }
     return due
   }
-}
-
-/** The entries after index `previous`, up to index `last`. */
-export function entriesBetween({ base, entries }: Log, previous: Index, last: Index): readonly Entry[] {
-  return entries.slice(previous - base.index, last - base.index)
 }
 
 /** The rules that say which clients get a reply after an input. */

@@ -29,26 +29,39 @@ export function readDirectory(archive: FileContents, unpacked: UnpackTotals): re
   zip.on("error", failAsDamaged)
   addToTotal(unpacked, zip.entryCount, 0)
 
-  const headers: Entry[] = []
-  zip.on("entry", (header: Entry) => headers.push(header))
-  for (let count = 1; count <= zip.entryCount; count++) {
-    zip.readEntry()
-    if (headers.length !== count) throw new Error(damaged)
-  }
-
+  const headers = readHeaders(zip)
   const end = headers.length === 0 ? 0 : reader.position
-  const afterEntries = archive.read(end, end + signatureBytes).toString("latin1")
-  if (![endRecord.signature, zip64EndSignature].includes(afterEntries)) throw new Error(damaged)
+  if (!isEndOfDirectory(archive, end)) throw new Error(damaged)
 
   // Entries that share their bytes could expand to any size.
   const storedBytes = headers.reduce((sum, { compressedSize }) => sum + compressedSize, 0)
   if (storedBytes > size) throw new Error(damaged)
 
-  return headers.map((header) => {
-    const local = resultOf<LocalFileHeader>((done) => zip.readLocalFileHeader(header, done))
-    if (!local.fileName.equals(header.fileNameRaw)) throw new Error(damaged)
-    return { header, start: local.fileDataStart }
-  })
+  return headers.map((header) => locate(zip, header))
+}
+
+function readHeaders(zip: ZipFile): readonly Entry[] {
+  const headers: Entry[] = []
+  zip.on("entry", (header: Entry) => headers.push(header))
+
+  for (let count = 1; count <= zip.entryCount; count++) {
+    zip.readEntry()
+    if (headers.length !== count) throw new Error(damaged)
+  }
+  return headers
+}
+
+function isEndOfDirectory(archive: FileContents, position: number): boolean {
+  const signature = archive.read(position, position + signatureBytes).toString("latin1")
+  return signature === endRecord.signature || signature === zip64EndSignature
+}
+
+/** Finds a file's bytes, which must come after the same name as the directory has. */
+function locate(zip: ZipFile, header: Entry): ZipEntry {
+  const local = resultOf<LocalFileHeader>((done) => zip.readLocalFileHeader(header, done))
+  if (!local.fileName.equals(header.fileNameRaw)) throw new Error(damaged)
+
+  return { header, start: local.fileDataStart }
 }
 
 /** Some programs fill up the last block, as `tar` does when it writes a zip file to a pipe. */
