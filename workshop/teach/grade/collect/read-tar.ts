@@ -1,20 +1,21 @@
 /** Reads a tar file piece by piece, so that the files that we skip, such as `node_modules`, take no memory. */
 import { Gunzip } from "minizlib"
-import { Parser } from "tar"
+import { Parser, type ReadEntry } from "tar"
 import { damaged, failAsDamaged, formatsOf, tarBlockBytes } from "./archive-formats.ts"
 import { decompress } from "./decompress.ts"
 import { addToTotal, type UnpackTotals } from "./read-limits.ts"
-import type { SubmittedFile } from "./submitted-file.ts"
+import type { FileTest, SubmittedFile } from "./submitted-file.ts"
 
 interface TarOptions {
   readonly isCompressed: boolean
   readonly wanted: (path: string) => boolean
+  readonly mayBeRead: FileTest
   readonly unpacked: UnpackTotals
 }
 
 export function readTar(
   stored: Iterable<Buffer>,
-  { isCompressed, wanted, unpacked }: TarOptions,
+  { isCompressed, wanted, mayBeRead, unpacked }: TarOptions,
 ): readonly SubmittedFile[] {
   const found: SubmittedFile[] = []
 
@@ -29,12 +30,9 @@ export function readTar(
         return
       }
 
-      // Each piece is copied, since it would otherwise keep the skipped files around it in memory.
-      const pieces: Buffer[] = []
-      entry.on("data", (piece) => pieces.push(Buffer.from(piece)))
-
+      const read = mayBeRead(entry) ? keepContents(entry) : dropContents(entry)
       const isOrdinary = type === "File" || type === "OldFile"
-      found.push({ path, size, time: mtime?.getTime() ?? 0, read: isOrdinary ? () => Buffer.concat(pieces) : null })
+      found.push({ path, size, time: mtime?.getTime() ?? 0, read: isOrdinary ? read : null })
     },
   })
   parser.on("error", failAsDamaged)
@@ -53,6 +51,20 @@ export function readTar(
   // A file that was cut off between two entries is valid, except that it lacks the empty block at the end.
   if (lastBlock.some((byte) => byte !== 0)) throw new Error(damaged)
   return found
+}
+
+/** Each piece is copied, since it would otherwise keep the skipped files around it in memory. */
+function keepContents(entry: ReadEntry): () => Buffer {
+  const pieces: Buffer[] = []
+  entry.on("data", (piece) => pieces.push(Buffer.from(piece)))
+  return () => Buffer.concat(pieces)
+}
+
+function dropContents(entry: ReadEntry): () => Buffer {
+  entry.resume()
+  return () => {
+    throw new Error("its contents were not kept")
+  }
 }
 
 const notAnArchive = "it is neither a zip file nor a tar file"

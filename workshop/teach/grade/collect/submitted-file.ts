@@ -13,3 +13,5 @@ export interface SubmittedFile {
   /** Set for an ordinary file that is not in an archive. */
   readonly pathOnDisk?: Buffer
 }
+
+export type FileTest = (file: Pick<SubmittedFile, "path" | "size">) => boolean

@@ -4,23 +4,25 @@ import { piecesOf, type FileContents } from "./file-contents.ts"
 import { addToTotal, type UnpackTotals } from "./read-limits.ts"
 import { readTar } from "./read-tar.ts"
 import { readZip } from "./read-zip.ts"
-import type { SubmittedFile } from "./submitted-file.ts"
+import type { FileTest, SubmittedFile } from "./submitted-file.ts"
 
 /**
  * Returns the files selected by `wanted`. Throws if the archive is damaged or in another format, and so does reading a
  * file that is damaged.
+ * @param mayBeRead  a tar file is read only once, so it keeps the contents of these files, and merely lists the rest
  */
 export function openArchive(
   archive: FileContents,
   wanted: (path: string) => boolean,
   unpacked: UnpackTotals = { entries: 0, bytes: 0 },
+  mayBeRead: FileTest = () => true,
 ): readonly SubmittedFile[] {
   addToTotal(unpacked, 0, 0) // throws if earlier archives have passed the limit: even listing this one takes time
 
   const formats = formatsOf(archive.read(0, tarBlockBytes))
   if (formats.includes("zip")) return readZip(archive, wanted, unpacked)
 
-  return readTar(piecesOf(archive), { isCompressed: formats.includes("gzip"), wanted, unpacked })
+  return readTar(piecesOf(archive), { isCompressed: formats.includes("gzip"), wanted, mayBeRead, unpacked })
 }
 
 /** An archive can have paths of any size. These limits are far above a real upload's, and fit in our own zip files. */

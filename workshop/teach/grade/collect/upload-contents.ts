@@ -8,7 +8,7 @@ import { digestOf, inMemory, onDisk } from "./file-contents.ts"
 import { enclosingFolders, withLowerCaseCourseNames } from "./project-folders.ts"
 import { recognize } from "./recognize.ts"
 import { addToTotal, LimitExceeded } from "./read-limits.ts"
-import type { SubmittedFile } from "./submitted-file.ts"
+import type { FileTest, SubmittedFile } from "./submitted-file.ts"
 import { openArchive, whyPathIsUnusable } from "./unpack.ts"
 import {
   isStudentsFile,
@@ -57,6 +57,9 @@ function isWantedFromArchive(path: string): boolean {
   return isStudentsFile(path)
 }
 
+/** Of any other file, such as a long video, we need only the name and the size. */
+const isWorthReading: FileTest = ({ path, size }) => isArchive(path) || size <= maxKeptBytes
+
 export function openUpload(upload: Upload): UploadContents {
   const files: InspectedFile[] = []
   const unreadable: Unreadable[] = [...upload.unreadable]
@@ -71,7 +74,7 @@ export function openUpload(upload: Upload): UploadContents {
     let contents = inMemory(Buffer.alloc(0))
 
     try {
-      if (file.read !== null && (isArchive(path) || file.size <= maxKeptBytes)) {
+      if (file.read !== null && isWorthReading({ path, size: file.size })) {
         addToTotal(total, 0, file.size)
         contents = isArchive(path) && file.pathOnDisk ? onDisk(file.pathOnDisk) : inMemory(file.read())
       }
@@ -88,7 +91,7 @@ export function openUpload(upload: Upload): UploadContents {
       if (archives.length === maxNestedArchives) {
         throw new LimitExceeded(`it is inside too many other archives: at most ${maxNestedArchives} are opened`)
       }
-      inspectAll(openArchive(contents, isWantedFromArchive, total), [...archives, file.path])
+      inspectAll(openArchive(contents, isWantedFromArchive, total, isWorthReading), [...archives, file.path])
     } catch (error) {
       if (hasCode(error, machineFaults)) throw error
 

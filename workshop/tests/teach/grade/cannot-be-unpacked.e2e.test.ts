@@ -10,7 +10,8 @@ import { formatAuthors } from "../../../teach/grade/collect/source.ts"
 import { inMemory } from "../../../teach/grade/collect/file-contents.ts"
 import { maxBytes, tooLarge } from "../../../teach/grade/collect/read-limits.ts"
 import { openArchive } from "../../../teach/grade/collect/unpack.ts"
-import { maxFiles } from "../../../teach/grade/collect/upload.ts"
+import { openUpload } from "../../../teach/grade/collect/upload-contents.ts"
+import { listUpload, maxFiles, maxKeptBytes } from "../../../teach/grade/collect/upload.ts"
 import { CourseFolder } from "../../helpers/course-folder.ts"
 import { makeFolder } from "../../helpers/folder.ts"
 import { runInProcess } from "../../helpers/run-here.ts"
@@ -72,6 +73,18 @@ test("what a damaged gzip file unpacks to counts towards the limit, even if it c
 
   expect(open).toThrow("damaged")
   expect(open).toThrow(tooLarge)
+})
+
+test("a large video in a tar file is listed, but is not held in memory", () => {
+  const size = maxKeptBytes + 512
+  const archive = Buffer.alloc(512 + size + 1024)
+  new Header({ path: "demo.mp4", type: "File", mode: 0o644, size }).encode(archive)
+
+  const { files, unreadable } = openUpload(listUpload(makeFolder({ "work.tar": archive })))
+
+  expect(unreadable).toEqual([])
+  expect(files).toMatchObject([{ path: "work.tar/demo.mp4", size }])
+  expect(files[0]?.read).toThrow("not kept")
 })
 
 test("a class's zip file of more than 2 GiB is read", () => {
