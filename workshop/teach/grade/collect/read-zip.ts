@@ -34,7 +34,7 @@ export function readZip(
 
 function* unpackEntry(archive: FileContents, { header, start }: ZipEntry): Generator<Buffer> {
   if (header.isEncrypted()) throw new Error("it needs a password")
-  if (!header.canDecodeFileData()) throw new Error(damaged)
+  if (!header.canDecodeFileData()) throw new Error("it is not compressed with Deflate, the usual method for zip files")
 
   const stored = piecesOf(archive, start, start + header.compressedSize)
   const isDeflated = header.isCompressed() && header.compressedSize > 0

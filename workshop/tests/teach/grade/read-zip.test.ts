@@ -75,9 +75,23 @@ test("with any one bit changed, or cut off anywhere, an archive has the same fil
       "a link",
       "Error: it is damaged or incomplete",
       "Error: it is neither a zip file nor a tar file",
+      "Error: it is not compressed with Deflate, the usual method for zip files",
       "Error: it needs a password",
     ]),
   )
+})
+
+test.each([
+  ["Deflate64", 9],
+  ["bzip2", 12],
+  ["LZMA", 14],
+])("a file that is compressed with %s is refused for that, and the others can still be read", (_, method) => {
+  const bytes = zip(files)
+  const methodAt = bytes.indexOf("PK\x01\x02") + 10
+  bytes.writeUInt16LE(method, methodAt)
+
+  expect(() => textsIn(inMemory(bytes))).toThrow("not compressed with Deflate")
+  expect(textsIn(inMemory(bytes), (path) => path !== "a.ts")).toEqual({ "b.ts": "", "c/d.ts": "d" })
 })
 
 test("entries that claim more bytes than the archive has are refused, since they would have to share them", () => {
