@@ -528,8 +528,11 @@ group("8b", "The cluster", () => {
     const onServers = servers(3).flatMap((id) => [crash(id), timeout(id), heartbeat(id), propose(id, "x")])
     const onMessages = world.inFlight.flatMap((message) => [deliver(message), duplicate(message), drop(message)])
     for (const action of [...onServers, ...onMessages]) {
-      const expected = act(referenceRaft, world, action)
-      if (expected) assertActsAs(referenceRaft, world, action, expected)
+      const acted = act(referenceRaft, world, action)
+      if (!acted) continue
+
+      // No action here elects a leader or commits an entry. We state the history, so that the reference is tested too.
+      assertActsAs(referenceRaft, world, action, { ...acted, world: { ...acted.world, history } })
     }
   })
 })
