@@ -112,6 +112,7 @@ export function earlierTestsAmong<T extends OrderedTest>(
  * come first, and then those of the latest lesson step, since the rules of earlier steps have passed their own tests.
  * For the same reason, if any of the rules is optional, the required ones are ignored. Before all of them comes a hint
  * whose title names the test.
+ * @param test  may also be a whole group. None of its steps is known to pass, so its hints keep the order of their page
  */
 export function hintsFor(
   { rules, hints }: Pick<Spec, "rules" | "hints">,
@@ -120,6 +121,9 @@ export function hintsFor(
   const named = rules.filter(({ number }) => test.rules.includes(number))
   const optional = named.filter(({ isOptional }) => isOptional)
   const cited = optional.length > 0 ? optional : named
+
+  const isGroup = !test.id.includes(".")
+  if (isGroup) return hints.filter((hint) => cited.some(({ number }) => hint.rules.includes(number)))
 
   const group = groupOf(test)
   const ranked = cited.toSorted(

@@ -259,6 +259,14 @@ describe("hints", () => {
     expect(await titleShownBy("hint 4c.1")).toBe(titlesFor("4c.1", 5)[0] ?? expect.fail())
   })
 
+  test.each(["5f", "7j", "11c"])("for the group %s begin with its first step if no test has failed", async (group) => {
+    const { rules, hints } = specOf(parseInt(group))
+    const ofGroup = rules.filter((rule) => rule.group === group).map(({ number }) => number)
+    const first = hints.find((hint) => hint.rules.some((number) => ofGroup.includes(number))) ?? expect.fail()
+
+    expect((await student.succeeds(`hint ${group}`)).toLowerCase()).toContain(`\n${first.title.toLowerCase()} (`)
+  })
+
   test("for a test's last step come first", () => {
     const hints = hintsFor(specOf(6), { id: "6h.2", rules: [3, 6] })
     const isForLastStep = hints.map(({ rules }) => rules.includes(6))
