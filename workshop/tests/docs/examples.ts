@@ -7,6 +7,7 @@ import type { Document } from "../../book/markdown.ts"
 import { optimizeLater } from "../../test-runner/process/node-options.ts"
 import { escapeRegExp } from "./escape-regexp.ts"
 import { childEnvironment, runToEnd, type LightClone } from "../helpers/clone.ts"
+import { withoutProgress } from "../helpers/text.ts"
 import { wordsOf } from "./shell.ts"
 
 /** A command in a document, and the output shown for it. If none is shown, any output is accepted. */
@@ -75,9 +76,6 @@ const programs: Readonly<Record<string, string>> = {
 /** With these, a command of a few seconds spends less time on compiling and on collecting garbage. */
 const nodeOptions = [...optimizeLater, "--min-semi-space-size=32"]
 
-/** These depend on the machine. */
-const progressLines = /^… .*\n/gm
-
 /** Whether a command prints the same in a `LightClone`: it runs no suite, and names no file or program. */
 export const canRunInProcess = (command: string): boolean =>
   /^npx workshop (search|simulate|exhaust|hunt)\b(?!.* --(trace|program) )/.test(command)
@@ -117,7 +115,7 @@ export async function runExample(
   closeSync(output)
   const { code } = await runToEnd(child)
 
-  return { code, printed: readFileSync(file, "utf8").replace(progressLines, "") }
+  return { code, printed: withoutProgress(readFileSync(file, "utf8")) }
 }
 
 /**

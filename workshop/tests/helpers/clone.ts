@@ -8,6 +8,7 @@ import { join } from "node:path"
 import { afterAll, beforeEach, expect, vi, onTestFinished } from "vitest"
 import { caches, copyCourse, linkPackages } from "./copy-course.ts"
 import { capture, exitCodes, expectExit, type CommandResult } from "./run-here.ts"
+import { withoutProgress } from "./text.ts"
 import { Workspace } from "./workspace.ts"
 import type { Effort } from "../../test-runner/effort.ts"
 import type { main } from "../../bin/main.ts"
@@ -66,7 +67,7 @@ export async function runToEnd(child: ChildProcess): Promise<CommandResult> {
   child.stderr?.setEncoding("utf8").on("data", (text: string) => (err += text))
 
   const [code] = (await once(child, "close")) as [number | null]
-  return { code, out, err }
+  return { code, out, err: withoutProgress(err) }
 }
 
 /** Returns the environment without Vitest's variables and with colours disabled. */

@@ -4,6 +4,7 @@ import { expect, vi } from "vitest"
 import { courseRoot } from "../../lib/roots.ts"
 import { sceneStorage } from "../../raft/scenes/saved-scenes.ts"
 import { makeFolder } from "./folder.ts"
+import { withoutProgress } from "./text.ts"
 import { main } from "../../bin/main.ts"
 
 // Commands save counterexamples as scenes. In a test that imports this file, they must not replace the student's.
@@ -12,6 +13,7 @@ sceneStorage.folder = makeFolder()
 export interface CommandResult {
   readonly code: number | null
   readonly out: string
+  /** Without progress lines. */
   readonly err: string
 }
 
@@ -22,7 +24,7 @@ export interface CommandResult {
 export const runInProcess = (...args: readonly string[]): Promise<CommandResult> => capture(() => main(args))
 
 /** Silences a stream until the mocks are restored. Returns a function that gives what was written, without colours. */
-function recordWrites(stream: NodeJS.WriteStream): () => string {
+export function recordWrites(stream: NodeJS.WriteStream): () => string {
   const { calls } = vi.spyOn(stream, "write").mockReturnValue(true).mock
 
   return () => {
@@ -41,7 +43,7 @@ export async function capture(run: () => Promise<void>): Promise<CommandResult> 
 
   try {
     await run()
-    return { code: Number(process.exitCode), out: out(), err: err() }
+    return { code: Number(process.exitCode), out: out(), err: withoutProgress(err()) }
   } finally {
     process.exitCode = savedExitCode
     vi.restoreAllMocks()

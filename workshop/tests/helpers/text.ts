@@ -11,6 +11,11 @@ export function unwrap(text: string): string {
   return text.replace(/\s+/g, " ")
 }
 
+/** Removes the progress lines of a command that took long, since they depend on how busy the machine is. */
+export function withoutProgress(text: string): string {
+  return text.replace(/^… .*\n/gm, "")
+}
+
 /** Returns a pattern for a text that matches all these parts in order, with anything between them. */
 export function inOrder(...parts: readonly RegExp[]): RegExp {
   return new RegExp(parts.map(({ source }) => source).join("[^]*"))

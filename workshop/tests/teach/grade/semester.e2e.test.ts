@@ -46,8 +46,7 @@ describe.skipIf(process.platform === "win32")("a course", () => {
       return runToEnd(spawn(process.execPath, [script, ...words], { env: childEnvironment() }))
     })
 
-    // A run that takes long reports its progress there, which is no error.
-    const errors = (await Promise.all(runs)).map(({ err }) => err.replace(/^… .*\n/gm, ""))
+    const errors = (await Promise.all(runs)).map(({ err }) => err)
     expect(errors).toEqual(["", ""])
     expect(course.scores()).toEqual(["ada 0 0"])
   })
