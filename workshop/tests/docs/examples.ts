@@ -85,7 +85,7 @@ export async function runInClone(command: string, clone: LightClone): ReturnType
   if (!canRunInProcess(command)) return await runExample(command, clone.path)
 
   const { code, out, err } = await clone.workshop(...wordsOf(command).slice(2))
-  return { code, printed: (out + err).replace(progressLines, "") }
+  return { code, printed: out + err }
 }
 
 /**
